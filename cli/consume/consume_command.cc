@@ -48,6 +48,10 @@ host::Task<client::Outcome<void>> PrintAndCommit(Cluster& cluster, const Consume
                                                  Fetched fetched, RecordPrinter& printer) {
   const auto next = co_await printer.Print(fetched.partition, std::move(fetched.records));
   if (!next || options.group.empty()) co_return client::Outcome<void>();
+  if (!co_await AwaitReaderOfOutput(cluster.host))
+    co_return std::unexpected(
+        client::Failure{.message = "the pipe was closed, so the last records are not committed; to "
+                                   "read only some, use --count"});
   co_return co_await CommitOffset(cluster, options.group, options.topic, fetched.partition, *next);
 }
 
@@ -103,6 +107,19 @@ host::Task<client::Outcome<Offsets>> OffsetsOf(Cluster& cluster, ConsumeOptions 
   co_return std::move(offsets);
 }
 
+// Aborted records may follow the last one that was printed.
+host::Task<client::Outcome<void>> CommitEnds(Cluster& cluster, client::ConsumerConfig config,
+                                             std::string group, Offsets reached) {
+  client::Outcome<void> done;
+  if (group.empty() || !config.read_committed) co_return done;
+  for (const auto& [partition, end] : config.ends) {
+    if (done && end > config.offsets[partition])
+      done = co_await CommitOffset(cluster, group, config.topic, partition,
+                                   std::min(end, reached[partition]));
+  }
+  co_return done;
+}
+
 // Reads and prints until the end of the topic, or of what was asked for.
 host::Task<client::Outcome<void>> Read(Cluster& cluster, client::ConsumerConfig config,
                                        ConsumeOptions options) {
@@ -123,7 +140,7 @@ host::Task<client::Outcome<void>> Read(Cluster& cluster, client::ConsumerConfig 
     end = std::move(how);
     arrived();
   };
-  client::Consumer consumer(cluster.host, cluster.routing, std::move(config), std::move(events));
+  client::Consumer consumer(cluster.host, cluster.routing, config, std::move(events));
   consumer.Start();
   while (printer.wants_more()) {
     if (!waiting.empty()) {
@@ -135,7 +152,7 @@ host::Task<client::Outcome<void>> Read(Cluster& cluster, client::ConsumerConfig 
       if (waiting.empty()) consumer.Resume();
     } else if (end) {
       if (!*end) co_return std::unexpected(client::FailureOf(end->error()));
-      break;
+      co_return co_await CommitEnds(cluster, config, options.group, consumer.positions());
     } else {
       co_await host::AwaitDone([&](auto done) { wake = std::move(done); });
     }
@@ -160,7 +177,8 @@ host::Task<int> Consume(Cluster& cluster, Common common, ConsumeOptions options,
   if (*from || start.last > 0) starts = co_await OffsetsOf(cluster, options, *from, start.last);
   if (!options.group.empty())
     starts = co_await ResumeGroup(cluster, options.group, options.topic, options.partition);
-  if (*until || options.until_offset) ends = co_await OffsetsOf(cluster, options, *until, 0);
+  if (*until || options.until_offset || (!options.group.empty() && !options.follow))
+    ends = co_await OffsetsOf(cluster, options, *until, 0);
   if (!starts || !ends)
     co_return co_await ComplainOfTopic(cluster, options.topic, (starts ? ends : starts).error(),
                                        "read");

@@ -76,6 +76,7 @@ class Records(Case):
             ("--from-time @2 --until-time @4", "23"),
             ("--filter ': 4' -n 1", "4"),
             ("""--match '{"value":{"n":[1,5]}}'""", "15"),
+            ("--group g | sleep 1 || weir consume ranged --group g --until-offset 0", ""),
             ("--group g -n 2", "01"),
             ("--group g --until-offset 3", "2"),
             ("--group g >/dev/full || weir consume ranged --group g", "345"),
