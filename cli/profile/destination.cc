@@ -33,7 +33,8 @@ Result<Destination> OfProfile(std::string name, const std::string& chosen_by) {
   if (name.empty()) name = profiles->current;
   if (name.empty()) {
     return Fail(Error::Kind::kNotFound,
-                "which cluster? Give --bootstrap host:port or --profile, set WEIR_BOOTSTRAP, or "
+                "which cluster? Give --bootstrap host:port or --profile, set WEIR_BOOTSTRAP (weir "
+                "dev run prints it), or "
                 "start one here with: weir dev start");
   }
   const auto profile = profiles->Find(name);

@@ -232,7 +232,7 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
       "Examples:\n"
       "  echo hello | weir produce orders\n"
       "  echo 42 | weir produce counts --key apples --value-type int64\n"
-      "  weir consume orders --read-committed --format json | weir produce copy --format json\n"
+      "  weir produce copy saved.jsonl --format json --keep-partitions\n"
       "  weir produce orders orders.txt --key-separator : --acks all --progress\n"
       "  echo 17: | weir produce orders --key-separator : --empty-is-null     # deletes key 17\n"
       "  weir produce orders orders.jsonl --value-schema     # the latest of orders-value\n"

@@ -115,6 +115,8 @@ Result<void> SetDestination(const std::string& to, bool is_time, WallTime now,
     request.set_offset(offset);
   } else if (const auto moment = ParseMoment(to, now)) {
     request.set_timestamp_ms(std::max<int64_t>(moment->ms, 0));
+  } else if (is_time) {
+    return std::unexpected(moment.error());
   } else {
     return Fail(
         Error::Kind::kInvalid,
