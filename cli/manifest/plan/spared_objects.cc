@@ -108,12 +108,16 @@ bool RunsARoute(const Planner& planner, const std::string& principal) {
           ? planner.state.Find(
                 {Kind::kRole, principal.substr(std::string_view(security::kRolePrefix).size())})
           : nullptr;
+  // The cluster does not tell the groups of a route's owner.
+  const std::string prefix(security::kGroupPrefix);
+  const bool has_group = role != nullptr && role->entries.lower_bound(prefix) !=
+                                                role->entries.lower_bound(prefix + "\xff");
   const auto stays_owned = [&](const Object& route) {
     const auto wanted = planner.wanted.find(route.id);
     const bool is_given = wanted != planner.wanted.end() && wanted->second.fields.contains("owner");
     const std::string owner = (is_given ? wanted->second : route).Text("owner");
     return !planner.Deletes(route.id) &&
-           (owner == principal || (role != nullptr && role->entries.contains(owner)));
+           (owner == principal || (role != nullptr && role->entries.contains(owner)) || has_group);
   };
   return CountRoutes(planner.state.objects, stays_owned) +
              CountRoutes(planner.wanted, stays_owned) >
@@ -125,6 +129,7 @@ std::string WhySpared(const Planner& planner, const Id& id) {
   if (id.kind == Kind::kAcl) return WhyAclsAreSpared(planner, *planner.state.Find(id));
   if (id.kind == Kind::kRole) {
     const Id acls{Kind::kAcl, std::string(security::kRolePrefix) + id.name};
+    if (RunsARoute(planner, acls.name)) return "a route runs with its rights";
     const bool stay = planner.state.objects.contains(acls) &&
                       (AnyMatches(planner.options.keep, acls) ||
                        HasMirroredAcl(planner, *planner.state.Find(acls)) ||
