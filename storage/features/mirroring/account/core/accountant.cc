@@ -197,6 +197,10 @@ void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
   for (const auto& [id, topic] : image.mirrored_topics) {
     if (topic.mirror == mirror.name) topics.insert(image.topics.Find(id)->name);
   }
+  std::set<security::Acl> narrowed;
+  for (const security::Acl& acl : acls->withheld) {
+    for (const security::Acl& named : AclsByName(acl, topics)) narrowed.insert(named);
+  }
   for (const auto& [acl, stored] : image.security.acls) {
     using enum security::ResourceType;
     const bool is_pattern = acl.pattern_type == security::PatternType::kPrefixed ||
@@ -205,7 +209,8 @@ void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
         acl.resource_type == kGroup
             ? is_pattern || CopiesGroup(spec, acl.resource_name)
             : acl.resource_type == kTransactionalId || !AclsByName(acl, topics).empty();
-    if (!acls->has_authorizer || !is_selected || std::ranges::binary_search(acls->copied, acl))
+    if (!acls->has_authorizer || !is_selected || narrowed.contains(acl) ||
+        std::ranges::binary_search(acls->copied, acl))
       continue;
     account.LeftOut("acl", TextOf(acl),
                     "only this cluster has it; remove it if the source has revoked it");
