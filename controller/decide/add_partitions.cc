@@ -35,6 +35,11 @@ Answer<void> CheckCount(const metadata::Image& tip, const AddPartitions& command
 Answer<int32_t> ReplicationOf(const metadata::Image& tip, const PartitionId& first) {
   const metadata::Partition& like = *tip.partitions.Find(first);
   auto replication = static_cast<int32_t>(like.replicas.size() - like.removing.size());
+  // A change of the replication factor may still wait for its turn.
+  if (const metadata::Move* move = tip.moves.Find(first);
+      move != nullptr && !move->has_begun &&
+      tip.operations.Find(move->operation)->state == metadata::OperationState::kRunning)
+    replication = static_cast<int32_t>(move->target.size());
   if (auto fits = CheckReplication(tip, replication); !fits) {
     return Refuse(fits.error().code, "the topic's partitions have " + std::to_string(replication) +
                                          " replicas each: " + fits.error().message);

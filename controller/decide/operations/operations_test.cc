@@ -140,6 +140,13 @@ class Operations : public BeforeOperations {
   Operations() { Upgrade(); }
 };
 
+TEST_F(Operations, AddedPartitionsGetTheReplicationFactorThatWaitsForItsTurn) {
+  Do(Rebalance(6, {1, 2, 3}));
+  ASSERT_FALSE(image_.moves.Find(Id(0))->has_begun);
+  Do(AddPartitions{.topic = "t", .partition_count = 7});
+  EXPECT_EQ(image_.partitions.Find(Id(6))->replicas.size(), 3U);
+}
+
 TEST_F(Operations, ARebalanceGoesInWavesAndThrottlesWhatItCopies) {
   EXPECT_EQ(Do(Rebalance(4, {2, 3})), "2");
   Step();
