@@ -55,6 +55,18 @@ bool NeedsPin(const metadata::Image& image, const TopicId& topic, const std::str
          DeletesMore(name, source.value, metadata::FindTopicConfig(name)->default_value, "");
 }
 
+// They may have been lowered while they had no effect, so whoever consents must see them too.
+void AddLimitsOfHeldPolicy(const admin::v1::MirrorSpec& spec, std::string_view topic,
+                           const SourceSettings& source, SettingsPlan& plan) {
+  const auto policy = plan.held.find("cleanup.policy");
+  if (policy == plan.held.end() || !policy->second.contains("delete")) return;
+  for (const char* key : {"retention.ms", "retention.bytes"}) {
+    if (source.contains(key) && LimitIn(source.at(key).value) < INT64_MAX &&
+        CopiesSetting(spec, topic, key))
+      plan.held[key] = metadata::Trimmed(source.at(key).value);
+  }
+}
+
 std::vector<std::string> StricterHere(const metadata::Image& image, const TopicId& topic,
                                       const SourceSettings& source) {
   const auto here = [&](const char* key) {
@@ -76,7 +88,12 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
                           const TopicId& topic, std::string_view topic_name,
                           const SourceSettings& source) {
   SettingsPlan plan;
-  const std::string policy = metadata::EffectiveTopicConfig(image, topic, "cleanup.policy").value;
+  const std::string own_policy =
+      metadata::EffectiveTopicConfig(image, topic, "cleanup.policy").value;
+  // The source's policy may be waiting for consent, and would then apply its limits.
+  std::string policy = own_policy;
+  if (!policy.empty() && source.contains("cleanup.policy"))
+    policy += "," + source.at("cleanup.policy").value;
   for (const auto& [name, setting] : WithCurrentNames(spec, topic_name, source)) {
     if (!CopiesSetting(spec, topic_name, name)) continue;
     if (IsClusterSpecific(name)) {
@@ -103,6 +120,7 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
       plan.changes[name] = metadata::Trimmed(setting.value);
     }
   }
+  if (!own_policy.contains("delete")) AddLimitsOfHeldPolicy(spec, topic_name, source, plan);
   plan.stricter_here = StricterHere(image, topic, source);
   std::erase_if(plan.stricter_here,
                 [&](const std::string& key) { return CopiesSetting(spec, topic_name, key); });

@@ -36,6 +36,17 @@ TEST_F(SettingsTest, CopiesEffectiveValuesThatDiffer) {
   EXPECT_EQ(Plan(source).changes.size(), 3U) << "a new topic has the cluster's values";
 }
 
+TEST_F(SettingsTest, HoldsAPolicyTogetherWithItsLimits) {
+  image_.configs.Set({metadata::ConfigScope::kTopic, topic_.ToString(), "cleanup.policy"},
+                     "compact");
+  for (const char* retention : {"5", "604800000"}) {
+    const auto plan = Plan({{"cleanup.policy", {"compact,delete"}}, {"retention.ms", {retention}}});
+    EXPECT_EQ(plan.changes, Values());
+    EXPECT_EQ(plan.held,
+              (Values{{"cleanup.policy", "compact,delete"}, {"retention.ms", retention}}));
+  }
+}
+
 TEST_F(SettingsTest, NeverCopiesWhatEachClusterDecides) {
   const SourceSettings source = {{"min.insync.replicas", {"2", true}},
                                  {"unclean.leader.election.enable", {"true", true}},
