@@ -159,7 +159,7 @@ void ShowLastAccount(const admin::MirrorAccount& account) {
                  "last read, so any may stay behind\n";
     return;
   }
-  std::cerr << "weir: the source's topics, groups, ACLs and schemas are as of "
+  std::cerr << "weir: what the mirror copies besides records is as of "
             << account.age_ms() / 1000 + 1
             << " s ago; newer topics and partitions stay behind with their records\n";
 }

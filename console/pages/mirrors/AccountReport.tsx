@@ -16,7 +16,7 @@ export function AccountReport({ account }: { account?: MirrorAccount }): JSX.Ele
   const ageMs = Number(account?.age_ms ?? 0);
   return (
     <>
-      {ageMs > 0 && <p>Topics, groups, ACLs and schemas are as of {duration(ageMs)} ago.</p>}
+      {ageMs > 0 && <p>What is copied besides records is as of {duration(ageMs)} ago.</p>}
       {ageMs < 0 && <p>It is not known when topics, groups, ACLs and schemas were last copied.</p>}
       <PreviewTable
         label="Not copied"

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/host/sleep.h"
+#include "common/metadata/internal_topics.h"
 #include "common/mirroring/settings.h"
 #include "storage/features/mirroring/account/core/accountant.h"
 #include "storage/features/mirroring/compare/local_log.h"
@@ -65,6 +66,8 @@ class AccountReader {
           "schema", "",
           "compatibility settings are never copied, nor the deletion of a copied version");
     }
+    if (LeavesOutOwnRegistry(link_.spec, *source_))
+      account_.LeftOut("topic", metadata::kSchemasTopic, kUncopiedRegistryReason);
     co_return account_.ToMessage();
   }
 

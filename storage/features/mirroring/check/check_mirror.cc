@@ -12,6 +12,7 @@
 #include "common/edge/methods.h"
 #include "common/host/sleep.h"
 #include "common/host/work.h"
+#include "common/metadata/internal_topics.h"
 #include "proto/admin/admin.pb.h"
 #include "storage/features/mirroring/check/core/survey.h"
 #include "storage/features/mirroring/check/topic_survey.h"
@@ -102,7 +103,8 @@ class SourceCheck {
     const SourceCluster source{mirrors_.core().host, client, *described};
     survey_.cluster_id = source.metadata->cluster_id;
     survey_.broker_count = static_cast<int32_t>(source.metadata->brokers.size());
-    survey_.has_schemas_topic = source.metadata->topics.contains("_schemas");
+    survey_.has_schemas_topic = source.metadata->topics.contains("_schemas") ||
+                                source.metadata->topics.contains(metadata::kSchemasTopic);
     for (const std::string& name : MatchingTopics(link_.spec, *source.metadata)) {
       survey_.topics.try_emplace(name);
     }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_name.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/source/core/responses.h"
@@ -35,6 +36,12 @@ std::vector<std::string> MatchingTopics(const admin::v1::MirrorSpec& spec,
     if (CopiesTopic(spec, name) && metadata::ValidateTopicName(name)) names.push_back(name);
   }
   return names;
+}
+
+bool LeavesOutOwnRegistry(const admin::v1::MirrorSpec& spec,
+                          const kafka::client::ClusterMetadata& source) {
+  return spec.source().schema_registry_url().empty() &&
+         source.topics.contains(metadata::kSchemasTopic);
 }
 
 std::set<std::string> UnseenTopics(const Link& link, const kafka::client::ClusterMetadata& source) {

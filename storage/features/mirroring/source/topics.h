@@ -24,6 +24,11 @@ inline constexpr size_t kSettingsPageTopics = 100;
 std::vector<std::string> MatchingTopics(const admin::v1::MirrorSpec& spec,
                                         const kafka::client::ClusterMetadata& source);
 
+inline constexpr char kUncopiedRegistryReason[] =
+    "it holds the source's schemas, which are copied only with --source-registry";
+bool LeavesOutOwnRegistry(const admin::v1::MirrorSpec& spec,
+                          const kafka::client::ClusterMetadata& source);
+
 // The mirror's topics and filters for which the source shows no topic.
 std::set<std::string> UnseenTopics(const Link& link, const kafka::client::ClusterMetadata& source);
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/metadata/config_definition.h"
+#include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_config.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/filters.h"
@@ -69,6 +70,8 @@ host::Task<RoundResult> TopicSync::Follow() {
     if (auto why = WhyCopyDiffers(scope_.image(), **source, name, *own))
       result.left_out.emplace(name, *std::move(why));
   }
+  if (LeavesOutOwnRegistry(scope_.link().spec, **source))
+    result.left_out.emplace(metadata::kSchemasTopic, kUncopiedRegistryReason);
   for (const std::string& name : UnseenTopics(scope_.link(), **source))
     result.left_out.emplace(name, kUnseenTopicReason);
   co_return result;
