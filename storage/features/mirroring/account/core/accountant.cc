@@ -106,7 +106,8 @@ void Accountant::AddSettings(const TopicId& topic, const Answer<SourceSettings>&
   for (const auto& [key, value] : plan.changes) {
     if (plan.held.contains(key)) continue;
     account.LeftOut("setting", name + " " + key,
-                    "the source has " + value + ", and one side has changed since the last round");
+                    "the source has " + value +
+                        ", and it is not copied yet, or conflicts with another setting here");
   }
 }
 
@@ -188,6 +189,9 @@ void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
         !image.security.roles.Contains(acl.principal.substr(security::kRolePrefix.size()))) {
       account.Add(acl.permission == security::Permission::kDeny, "acl", TextOf(acl),
                   "roles are not copied, so it applies to nobody; use weir role create");
+    } else if (acl.principal.starts_with(security::kRolePrefix)) {
+      account.LeftOut("acl", TextOf(acl),
+                      "the members of its role are neither copied nor compared");
     }
     if (image.security.acls.Contains(acl)) continue;
     account.Missing("acl", TextOf(acl),
