@@ -338,6 +338,7 @@ class Records(ConsoleCase):
         line = f"weir consume {target} --value-type int64 -Z -f '%K %v %h'"
         self.assertEqual(self.cluster.sh(line), "0 -2 renamed=NULL")
         browser.see("ff ff ff ff ff ff ff fe")
+        self.produce(target, "newer")
         browser.click("Export JSON")
         exported = self.downloaded(f"{target}.jsonl").decode()
         self.assertEqual(exported, self.cluster.sh(f"weir consume {target} --format json"))

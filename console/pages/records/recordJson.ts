@@ -24,9 +24,13 @@ export function contentsJson(record: Pair & { headers?: (Pair | undefined)[] }):
   return JSON.stringify({ ...pairJson(record), headers: record.headers?.map(pairJson) });
 }
 
-// `weir produce` refuses a line that is marked as truncated.
+// The oldest come first, because `weir produce` keeps the order. It refuses a line
+// that is marked as truncated.
 export function jsonLinesOf(topic: string, records: ApiRecord[]): string {
-  const lines = records.map((record) => {
+  const sorted = [...records].sort(
+    (a, b) => a.partition - b.partition || (BigInt(a.offset) < BigInt(b.offset) ? -1 : 1),
+  );
+  const lines = sorted.map((record) => {
     const position = `"partition":${record.partition},"offset":${record.offset}`;
     const mark = isComplete(record) ? "" : '"truncated":true,';
     const start = `"topic":${JSON.stringify(topic)},${position},"timestamp_ms":${record.timestamp_ms}`;
