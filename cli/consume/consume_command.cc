@@ -48,10 +48,10 @@ host::Task<client::Outcome<void>> PrintAndCommit(Cluster& cluster, const Consume
                                                  Fetched fetched, RecordPrinter& printer) {
   const auto next = co_await printer.Print(fetched.partition, std::move(fetched.records));
   if (!next || options.group.empty()) co_return client::Outcome<void>();
-  if (!co_await AwaitReaderOfOutput(cluster.host))
-    co_return std::unexpected(
-        client::Failure{.message = "the pipe was closed, so the last records are not committed; to "
-                                   "read only some, use --count"});
+  if (!co_await AwaitReaderOfOutput(cluster.host, options.output.count == 1))
+    co_return std::unexpected(client::Failure{
+        .message = "the pipe was closed, so the last records are not committed; let its reader "
+                   "read to the end, and limit the records with --count"});
   co_return co_await CommitOffset(cluster, options.group, options.topic, fetched.partition, *next);
 }
 
@@ -265,8 +265,9 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
   auto options = std::make_shared<ConsumeOptions>();
   CLI::App* consume = app.add_subcommand("consume", "Read records from a topic");
   consume->add_option("TOPIC", options->topic, "The topic")->required();
-  auto* beginning = consume->add_flag("--from-beginning", options->from_beginning,
-                                      "From the oldest record; the default without --follow");
+  auto* beginning = consume->add_flag(
+      "--from-beginning", options->from_beginning,
+      "From the oldest record, unless --group has a commit; the default without --follow");
   auto* offset = consume
                      ->add_option("-o,--offset", options->offset,
                                   "From this offset in each partition: a number, beginning, end, "
