@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 #include <iostream>
 #include <map>
 
@@ -41,14 +42,16 @@ int Status(const Common& common, const DevOptions& options) {
   Listing listing({"name", "state", "pid", "endpoint", "kafka", "metrics", "console",
                    "schema_registry", "log"});
   auto known = [](const std::string& at) { return at.empty() ? Json() : Json(at); };
+  std::error_code ignored;
   bool all = true;
   for (const DevProcess& process : state->processes) {
     bool running = IsRunning(process);
     all = all && running;
-    listing.Add({process.name, running ? "running" : "stopped",
-                 running ? Json(process.pid) : Json(), process.endpoint, known(process.kafka()),
-                 known(process.http()), known(state->ConsoleUrl(process)),
-                 known(state->SchemaRegistryUrl(process)), process.log_path()});
+    listing.Add(
+        {process.name, running ? "running" : "stopped", running ? Json(process.pid) : Json(),
+         process.endpoint, known(process.kafka()), known(process.http()),
+         known(state->ConsoleUrl(process)), known(state->SchemaRegistryUrl(process)),
+         std::filesystem::exists(process.log_path(), ignored) ? Json(process.log_path()) : Json()});
   }
   Print(common, listing);
   return all ? kOk : kUnhealthy;
