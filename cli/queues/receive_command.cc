@@ -16,6 +16,8 @@
 #include "cli/queues/commands.h"
 #include "cli/queues/queue_call.h"
 #include "cli/words/quantity.h"
+#include "common/security/sasl/base64.h"
+#include "common/text/utf8.h"
 #include "proto/admin/queues.pb.h"
 
 namespace weir::cli {
@@ -58,21 +60,27 @@ client::ReadRecord ReadRecordOf(const admin::ReceivedRecord& record) {
   return read;
 }
 
+// JSON replaces the bytes of a text that are not UTF-8.
+Json Base64IfBinary(const std::string& bytes) {
+  return IsUtf8(bytes) ? Json() : Json(security::EncodeBase64(bytes));
+}
+
 Listing ListingOf(const Received& records) {
   auto text_if = [](bool is_present, const std::string& text) {
     return is_present ? Json(text) : Json();
   };
-  Listing listing(
-      {"partition", "offset", "delivery_count", "timestamp_ms", "key", "value", "headers"});
+  Listing listing({"partition", "offset", "delivery_count", "timestamp_ms", "key", "value",
+                   "headers", "key_base64", "value_base64"});
   for (const admin::ReceivedRecord& each : records) {
     Json headers = Json::array();
     for (const admin::RecordHeader& header : each.headers()) {
-      headers.push_back(
-          {{"key", header.key()}, {"value", text_if(header.has_value(), header.value())}});
+      headers.push_back({{"key", header.key()},
+                         {"value", text_if(header.has_value(), header.value())},
+                         {"value_base64", Base64IfBinary(header.value())}});
     }
     listing.Add({each.partition(), each.offset(), each.delivery_count(), each.timestamp_ms(),
                  text_if(each.has_key(), each.key()), text_if(each.has_value(), each.value()),
-                 std::move(headers)});
+                 std::move(headers), Base64IfBinary(each.key()), Base64IfBinary(each.value())});
   }
   return listing;
 }

@@ -120,12 +120,17 @@ class Records(Case):
         self.refused("weir consume jobs --group new", 1, "is a queue")
         self.assertEqual(self.sh("weir queue receive new --wait 20s"), "next\n")
         self.assertEqual(self.sh("weir queue receive all --wait 20s"), "old\n")
+        self.write("done", [{"value_base64": "/w=="}])
+        self.sh("weir queue create binary -t done --from-beginning")
+        self.assertIn(
+            "/w==", self.column("weir queue receive binary -n 9 --wait 20s", "value_base64")
+        )
         self.assertIn("began at the end", self.sh("weir queue receive late --topic jobs 2>&1"))
         for use in ("queue all reads jobs", "route r reads jobs", "route r writes to done"):
             self.refused("weir topic delete jobs done", 2, use)
         self.refused("weir queue delete all", 2, "1 unfinished")
         self.sh("weir queue delete all -y")
-        self.assertEqual(self.column("weir queue list", "queue"), ["late", "new"])
+        self.assertEqual(self.column("weir queue list", "queue"), ["binary", "late", "new"])
         self.assertEqual(
             self.column("weir config get --group all share.auto.offset.reset", "value"), ["latest"]
         )
