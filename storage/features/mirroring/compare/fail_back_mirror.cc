@@ -284,6 +284,8 @@ class Failback {
       account_.LeftOut(
           "topic", "",
           "the mirror is paused, so nothing is copied until weir mirror resume " + mirror_.name);
+    if (LeavesOutOwnRegistry(spec, source))
+      account_.LeftOut("topic", metadata::kSchemasTopic, kUncopiedRegistryReason);
     for (const std::string& name : MatchingTopics(spec, source)) {
       if (!request_.topics().empty() || core_.image().topic_ids.Contains(name)) continue;
       account_.LeftOut("topic", name,

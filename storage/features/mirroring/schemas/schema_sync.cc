@@ -145,12 +145,16 @@ class ReadOnlyRegistry final : public OwnRegistry {
 
   host::Task<Answer<void>> Register(v1::RegisterSchemaRequest request) override {
     request.set_validate_only(true);
+    const Answer<void> possible = co_await OwnRegistry::Register(request);
+    if (!possible) co_return possible;
     const auto versions = co_await VersionsOf(request.subject());
-    if (!versions) co_return std::unexpected(versions.error());
-    if (std::ranges::count(*versions, request.version(), &v1::SchemaVersion::version) == 0) {
+    if (!versions && versions.error().code != ErrorCode::kResourceNotFound)
+      co_return std::unexpected(versions.error());
+    if (!versions ||
+        std::ranges::count(*versions, request.version(), &v1::SchemaVersion::version) == 0) {
       co_return Refuse(ErrorCode::kInvalidRequest, "it is not copied yet");
     }
-    co_return co_await OwnRegistry::Register(std::move(request));
+    co_return possible;
   }
   host::Task<Answer<void>> SoftDelete(schema::SubjectVersion /*key*/) override {
     co_return Answer<void>();
