@@ -58,7 +58,11 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
   }
   auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
                  copied, promoted, here = image.security] {
-    return WithoutPromoted(FilterAcls(all, spec, topics, here), copied, promoted, here);
+    SourceAcls acls = WithoutPromoted(FilterAcls(all, spec, topics, here), copied, promoted, here);
+    for (const security::Acl& acl : all.copied) {
+      if (here.acls.Contains(acl)) acls.shared.push_back(acl);
+    }
+    return acls;
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }

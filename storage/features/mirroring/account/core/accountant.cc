@@ -214,6 +214,7 @@ void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
             ? is_pattern || CopiesGroup(spec, acl.resource_name)
             : acl.resource_type == kTransactionalId || !AclsByName(acl, topics).empty();
     if (!acls->has_authorizer || !is_selected || narrowed.contains(acl) ||
+        std::ranges::binary_search(acls->shared, acl) ||
         std::ranges::binary_search(acls->copied, acl))
       continue;
     account.LeftOut("acl", TextOf(acl),

@@ -52,6 +52,8 @@ struct SourceAcls {
   std::vector<std::string> refused = {};
   // They would change the rights on a promoted topic.
   std::vector<security::Acl> withheld = {};
+  // Both clusters have these, whatever the filters make of them. Ascending.
+  std::vector<security::Acl> shared = {};
 };
 
 // "the source responds to `what` with ERROR_NAME", and the source's own words.
