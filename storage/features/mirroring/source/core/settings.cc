@@ -57,10 +57,14 @@ bool NeedsPin(const metadata::Image& image, const TopicId& topic, const std::str
 
 // They may have been lowered while they had no effect, so whoever consents must see them too.
 void AddLimitsOfHeldPolicy(const admin::v1::MirrorSpec& spec, std::string_view topic,
-                           const SourceSettings& source, SettingsPlan& plan) {
+                           std::string_view own_policy, const SourceSettings& source,
+                           SettingsPlan& plan) {
   const auto policy = plan.held.find("cleanup.policy");
-  if (policy == plan.held.end() || !policy->second.contains("delete")) return;
-  for (const char* key : {"retention.ms", "retention.bytes"}) {
+  if (policy == plan.held.end()) return;
+  for (const auto& [word, key] : {std::pair("delete", "retention.ms"),
+                                  {"delete", "retention.bytes"},
+                                  {"compact", "min.compaction.lag.ms"}}) {
+    if (own_policy.contains(word) || !policy->second.contains(word)) continue;
     if (source.contains(key) && LimitIn(source.at(key).value) < INT64_MAX &&
         CopiesSetting(spec, topic, key))
       plan.held[key] = metadata::Trimmed(source.at(key).value);
@@ -120,7 +124,7 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
       plan.changes[name] = metadata::Trimmed(setting.value);
     }
   }
-  if (!own_policy.contains("delete")) AddLimitsOfHeldPolicy(spec, topic_name, source, plan);
+  AddLimitsOfHeldPolicy(spec, topic_name, own_policy, source, plan);
   plan.stricter_here = StricterHere(image, topic, source);
   std::erase_if(plan.stricter_here,
                 [&](const std::string& key) { return CopiesSetting(spec, topic_name, key); });
