@@ -65,6 +65,16 @@ void CheckPruneScope(Planner& planner, const Selector& scope) {
                          advice);
 }
 
+// It may be a typing error or a regular expression, and then protects nothing.
+void WarnOfUnusedKeep(Planner& planner, const Selector& kept) {
+  const auto matches = [&](const auto& each) { return kept.Matches(each.first); };
+  if (std::ranges::any_of(planner.state.objects, matches)) return;
+  planner.plan.warnings.push_back(
+      {{},
+       "--keep " + kept.ToString() +
+           " matches nothing; it takes a name or a prefix, and no regular expression"});
+}
+
 void WarnOfSpared(Planner& planner, const Id& id) {
   if (id.kind == Kind::kTopic) {
     const TopicState& topic = planner.state.topics.at(id.name);
@@ -223,6 +233,7 @@ Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOpt
     }
   }
   for (const Selector& scope : options.prune) CheckPruneScope(planner, scope);
+  for (const Selector& kept : options.keep) WarnOfUnusedKeep(planner, kept);
   FindLostRecords(planner);
   CheckTopicNames(planner);
   CheckTopicsInUse(planner);
