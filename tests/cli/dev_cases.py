@@ -43,6 +43,7 @@ class DevClusters(Case):
         )
         self.sh(f"echo a | kcat -P -b {kafka} -t fresh")
         self.assertEqual(self.column("weir topic list fresh orders", "partitions"), [3, 2])
+        self.assertLess(self.log().index("+ topic orders"), self.log().index(kafka))
         self.refused(f"weir -b {kafka} topic list", 1, "is a port for Kafka's clients")
         (data,) = self.stage.folder.glob("weir-*")
         process.terminate()

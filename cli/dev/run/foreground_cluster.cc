@@ -55,6 +55,12 @@ std::vector<std::string> NodeCommandOf(const RunOptions& options, DevProcess nod
   return node.command;
 }
 
+std::vector<std::string> WithoutKafka(DevProcess node) {
+  node.SetKafka("");
+  node.command.emplace_back("--kafka_listen=");
+  return node.command;
+}
+
 // The quorum has stored its controller's address, so that moves only if its port is taken.
 Result<void> AdoptController(const DevState& old, DevState& state) {
   const DevProcess planned = state.processes.front();
@@ -146,7 +152,8 @@ host::Task<int> AwaitReadyNode(Cluster& cluster) {
   co_return Complain("the node is not ready in time; its log is above, and --timeout allows more");
 }
 
-// The settings are stored before the node starts, so no client meets it without them.
+// Kafka's port opens last, because an early client would create topics without the settings and the
+// manifests.
 int Serve(const Common& common, const RunOptions& options, DevState state, Supervisor& supervisor) {
   DevProcess& controller = state.processes.front();
   DevProcess& node = state.processes.back();
@@ -159,15 +166,23 @@ int Serve(const Common& common, const RunOptions& options, DevState state, Super
   });
   if (exit_code) return *exit_code;
   state.ForgetMoves();
-  supervisor.Start(node, NodeCommandOf(options, node));
-  if (auto saved = SaveDevState(node.folder, state); !saved) return Complain(saved.error().message);
-  exit_code = supervisor.RunStep([&] {
-    const Destination destination{.endpoints = {node.endpoint}};
-    const int code = RunOnCluster(common, destination, AwaitReadyNode);
-    return code != kOk || options.manifests.empty()
-               ? code
-               : ApplyManifests(common, destination, options.manifests);
-  });
+  const Destination destination{.endpoints = {node.endpoint}};
+  const auto start_node = [&](const std::vector<std::string>& command) -> std::optional<int> {
+    supervisor.Start(node, command);
+    if (auto saved = SaveDevState(node.folder, state); !saved)
+      return Complain(saved.error().message);
+    return supervisor.RunStep([&] { return RunOnCluster(common, destination, AwaitReadyNode); });
+  };
+  if (!options.manifests.empty()) {
+    exit_code = start_node(WithoutKafka(node));
+    if (!exit_code)
+      exit_code = supervisor.RunStep(
+          [&] { return ApplyManifests(common, destination, options.manifests); });
+    if (exit_code) return *exit_code;
+    std::cerr << "weir: the node restarts, to serve Kafka's clients\n";
+    supervisor.Stop(kStopGrace, /*kept=*/1);
+  }
+  exit_code = start_node(NodeCommandOf(options, node));
   if (exit_code) return *exit_code;
   std::cout << "Weir is ready: bootstrap.servers=" << BootstrapServerOf(options, node)
             << " schema.registry.url=" << state.SchemaRegistryUrl()

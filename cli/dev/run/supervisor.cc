@@ -11,7 +11,6 @@
 #include <cstring>
 #include <fstream>
 #include <iostream>
-#include <ranges>
 
 #include "cli/command/cluster.h"
 #include "cli/dev/processes/dev_programs.h"
@@ -99,13 +98,13 @@ std::optional<int> Supervisor::Await(int step_pid) {
   }
 }
 
-void Supervisor::Stop(std::chrono::seconds grace) {
-  for (const Child& child : children_ | std::views::reverse) {
+void Supervisor::Stop(std::chrono::seconds grace, size_t kept) {
+  for (; children_.size() > kept; children_.pop_back()) {
+    const Child& child = children_.back();
     if (grace.count() > 0 && kill(child.pid, SIGTERM) == 0 && AwaitExit(child.pid, grace)) continue;
     kill(child.pid, SIGKILL);
     waitpid(child.pid, nullptr, 0);
   }
-  children_.clear();
 }
 
 }  // namespace weir::cli

@@ -28,8 +28,8 @@ class Supervisor {
   // Waits for a termination signal or the exit of a service, and returns the code to exit with.
   int Wait() { return Await(0).value_or(0); }
 
-  // Ends the children, the youngest first. Each is killed after `grace`.
-  void Stop(std::chrono::seconds grace);
+  // Ends the children, the youngest first, until `kept` are left. Each is killed after `grace`.
+  void Stop(std::chrono::seconds grace, size_t kept = 0);
 
  private:
   struct Child {
