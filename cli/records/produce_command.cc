@@ -224,7 +224,10 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
   produce->add_option("--report", options->report, "Write the measurements to this file, as JSON");
   produce->footer(
       "Each line is one record. With --key-separator, blank lines are skipped.\n"
-      "An invalid or rejected line is reported, and the other lines are still written. After an\n"
+      "An invalid line is reported, and the other lines are still written. If the cluster rejects "
+      "a\n"
+      "record, it rejects the other lines of that batch too, and they are reported as well. After "
+      "an\n"
       "error that affects all records, the command stops and prints the line to resume from.\n"
       "A line of --format json has value or value_base64, and may have key or key_base64, "
       "headers,\n"
