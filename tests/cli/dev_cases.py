@@ -64,6 +64,19 @@ class DevClusters(Case):
                 host, port = children[0]["endpoint"].split(":")
                 self.enterContext(socket.create_server((host, int(port))))
 
+    def test_run_keeps_a_setting_that_was_changed_while_it_ran(self):
+        for count, retention in (("1", "3600000"), ("2", "-1")):
+            process, _ = self.launch(
+                "--dir=d", "-c", "log.retention.hours=1", f"num.partitions={count}"
+            )
+            self.assertCountEqual(
+                self.column("weir config get retention.ms num.partitions", "value"),
+                [count, retention],
+            )
+            self.sh("weir config set retention.ms=forever")
+            process.terminate()
+            process.wait()
+
     def test_run_fails_with_its_node_and_with_its_setup(self):
         process, _ = self.launch("--dir", ".weir")
         self.sh("weir dev kill node-1")

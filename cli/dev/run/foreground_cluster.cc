@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "cli/dev/dev_bootstrap.h"
+#include "cli/dev/run/startup_settings.h"
 #include "cli/dev/run/supervisor.h"
 #include "cli/manifest/commands.h"
 #include "common/flags/values.h"
@@ -116,28 +117,6 @@ Result<DevState> PlanRun(const RunOptions& options) {
   return state;
 }
 
-host::Task<int> ApplySettings(Cluster& cluster, RunOptions options) {
-  admin::GetConfigsRequest get;
-  get.set_name("configs/cluster");
-  const auto current = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", get);
-  if (!current) co_return Complain(current.error());
-  for (const auto& each : current->configs()) {
-    if (!each.is_default()) options.defaults.erase(each.key());
-  }
-  options.settings.merge(options.defaults);
-  if (options.settings.empty()) co_return kOk;
-  admin::UpdateConfigsRequest request;
-  request.set_name(get.name());
-  for (const auto& [key, value] : options.settings) {
-    auto& setting = *request.add_set();
-    setting.set_key(key);
-    setting.set_value(value);
-  }
-  const auto updated =
-      co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
-  co_return updated ? kOk : Complain(updated.error());
-}
-
 // After a crash the controller still counts the node's previous process as active, so the node
 // itself is asked.
 host::Task<int> AwaitReadyNode(Cluster& cluster) {
@@ -161,8 +140,9 @@ int Serve(const Common& common, const RunOptions& options, DevState state, Super
   supervisor.Start(controller, controller.command);
   auto exit_code = supervisor.RunStep([&] {
     if (const int code = BootstrapQuorum(common, state); code != kOk) return code;
-    return RunOnCluster(common, {.endpoints = {controller.endpoint}},
-                        [&](Cluster& cluster) { return ApplySettings(cluster, options); });
+    return RunOnCluster(common, {.endpoints = {controller.endpoint}}, [&](Cluster& cluster) {
+      return ApplyStartupSettings(cluster, node.folder, options.settings, options.defaults);
+    });
   });
   if (exit_code) return *exit_code;
   state.ForgetMoves();

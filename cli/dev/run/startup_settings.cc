@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/dev/run/startup_settings.h"
+
+#include <fstream>
+#include <iostream>
+
+#include "common/metadata/cluster_config_table.h"
+
+namespace weir::cli {
+namespace {
+
+namespace admin = weir::admin::v1;
+using SettingValues = std::map<std::string, std::string>;
+
+SettingValues WithoutAliases(SettingValues settings) {
+  for (const metadata::BrokerName& each : metadata::BrokerNames()) {
+    const auto alias = settings.extract(std::string(each.name));
+    if (alias)
+      settings[std::string(each.key)] = metadata::ValueOfBrokers(each.name, alias.mapped());
+  }
+  return settings;
+}
+
+// Without the file, only the value that the bootstrap has stored may be replaced.
+Json ReadOwnValues(const std::string& path) {
+  const Json read = Json::parse(std::ifstream(path), nullptr, /*allow_exceptions=*/false);
+  return read.is_object() ? read : Json::object({{"min.insync.replicas", "2"}});
+}
+
+}  // namespace
+
+host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder, SettingValues settings,
+                                     SettingValues defaults) {
+  admin::GetConfigsRequest get;
+  get.set_name("configs/cluster");
+  const auto current = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", get);
+  if (!current) co_return Complain(current.error());
+  const std::string path = folder + "/startup-settings.json";
+  Json own = ReadOwnValues(path);
+  settings = WithoutAliases(settings);
+  for (const auto& each : current->configs()) {
+    if (each.is_default()) continue;
+    defaults.erase(each.key());
+    const auto wanted = settings.find(each.key());
+    if (wanted == settings.end() || wanted->second == each.value()) continue;
+    std::cerr << "weir: " << each.key();
+    if (own[each.key()] == each.value()) {
+      std::cerr << " changes from " << each.value() << " to " << wanted->second << '\n';
+      continue;
+    }
+    std::cerr << " stays " << each.value()
+              << ", which was set at run time; change it with weir config set\n";
+    settings.erase(wanted);
+  }
+  settings.merge(defaults);
+  if (settings.empty()) co_return kOk;
+  admin::UpdateConfigsRequest request;
+  request.set_name(get.name());
+  for (const auto& [key, value] : settings) {
+    auto& setting = *request.add_set();
+    setting.set_key(key);
+    setting.set_value(value);
+    own[key] = value;
+  }
+  const auto updated =
+      co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
+  if (!updated) co_return Complain(updated.error());
+  co_return (std::ofstream(path) << Dumped(own)).flush() ? kOk : Complain("cannot write " + path);
+}
+
+}  // namespace weir::cli
