@@ -64,6 +64,7 @@ Result<Producing::Config> ConfigOf(const ProduceOptions& options, WallTime now) 
       .progress = options.progress || !options.report.empty(),
       .encoder = {.key_type = options.key_type, .value_type = options.value_type},
       .key = options.key};
+  if (options.shape.empty_is_null && options.key == "") config.key.reset();
   if (options.partition >= 0) config.partition = PartitionIndex(options.partition);
   for (codec::Compression each : codec::kCompressions) {
     if (codec::NameOf(each) == options.compression) config.compression = each;
