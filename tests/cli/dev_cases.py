@@ -77,6 +77,18 @@ class DevClusters(Case):
             process.terminate()
             process.wait()
 
+    def test_run_lowers_no_retention_in_a_start_that_fails(self):
+        for options, retention in (
+            ([], "604800000"),
+            ([], "604800000"),
+            (["-c", "retention.ms=1d"], "86400000"),
+        ):
+            process, _ = self.launch("--dir=d", *options)
+            self.assertEqual(self.column("weir config get retention.ms", "value"), [retention])
+            process.terminate()
+            process.wait()
+            self.refused("weir dev run --dir=d -c retention.ms=1 -f missing.yaml", 2, "missing")
+
     def test_run_fails_with_its_node_and_with_its_setup(self):
         process, _ = self.launch("--dir", ".weir")
         self.sh("weir dev kill node-1")

@@ -137,12 +137,17 @@ int Serve(const Common& common, const RunOptions& options, DevState state, Super
   DevProcess& controller = state.processes.front();
   DevProcess& node = state.processes.back();
   if (auto saved = SaveDevState(node.folder, state); !saved) return Complain(saved.error().message);
+  std::error_code ignored;
+  const bool has_data = std::filesystem::exists(node.folder + "/" + node.name, ignored);
+  const auto configure = [&](SettingsPhase phase) {
+    return RunOnCluster(common, {.endpoints = {controller.endpoint}}, [&](Cluster& cluster) {
+      return ApplyStartupSettings(cluster, node.folder, options.settings, options.defaults, phase);
+    });
+  };
   supervisor.Start(controller, controller.command);
   auto exit_code = supervisor.RunStep([&] {
     if (const int code = BootstrapQuorum(common, state); code != kOk) return code;
-    return RunOnCluster(common, {.endpoints = {controller.endpoint}}, [&](Cluster& cluster) {
-      return ApplyStartupSettings(cluster, node.folder, options.settings, options.defaults);
-    });
+    return configure(has_data ? SettingsPhase::kKeeping : SettingsPhase::kNewCluster);
   });
   if (exit_code) return *exit_code;
   state.ForgetMoves();
@@ -163,6 +168,8 @@ int Serve(const Common& common, const RunOptions& options, DevState state, Super
     supervisor.Stop(kStopGrace, /*kept=*/1);
   }
   exit_code = start_node(NodeCommandOf(options, node));
+  if (!exit_code && has_data)
+    exit_code = supervisor.RunStep([&] { return configure(SettingsPhase::kDeleting); });
   if (exit_code) return *exit_code;
   std::cout << "Weir is ready: bootstrap.servers=" << BootstrapServerOf(options, node)
             << " schema.registry.url=" << state.SchemaRegistryUrl()
@@ -188,6 +195,8 @@ int RunInForeground(const Common& common, RunOptions options) {
   const int code =
       state ? Serve(common, options, *state, supervisor) : Complain(state.error().message);
   supervisor.Stop(is_temporary ? std::chrono::seconds(0) : kStopGrace);
+  if (state && code != kOk && !is_temporary && !options.settings.empty())
+    std::cerr << "weir: the cluster settings that this start has stored stay in " << folder << '\n';
   if (is_temporary) std::filesystem::remove_all(folder, error);
   return code;
 }

@@ -3,6 +3,7 @@
 
 #include <fstream>
 #include <iostream>
+#include <ranges>
 
 #include "common/metadata/cluster_config_table.h"
 
@@ -12,13 +13,27 @@ namespace {
 namespace admin = weir::admin::v1;
 using SettingValues = std::map<std::string, std::string>;
 
+// Of several names for one setting, its own wins, and then that in the smallest unit.
 SettingValues WithoutAliases(SettingValues settings) {
-  for (const metadata::BrokerName& each : metadata::BrokerNames()) {
+  for (const metadata::BrokerName& each : metadata::BrokerNames() | std::views::reverse) {
     const auto alias = settings.extract(std::string(each.name));
-    if (alias)
-      settings[std::string(each.key)] = metadata::ValueOfBrokers(each.name, alias.mapped());
+    if (alias) settings.emplace(each.key, metadata::ValueOfBrokers(each.name, alias.mapped()));
   }
   return settings;
+}
+
+bool DeletesMoreThan(const admin::Config& stored, const std::string& value) {
+  const auto gains = [&](const char* word) {
+    return value.contains(word) && !stored.value().contains(word);
+  };
+  if (stored.key() == "cleanup.policy") return gains("delete") || gains("compact");
+  // A negative limit means none.
+  const auto limit = [](const std::string& text) {
+    return static_cast<uint64_t>(metadata::ParseNumber(text).value_or(-1));
+  };
+  const bool is_limit =
+      stored.key().contains("retention.") || stored.key() == "min.compaction.lag.ms";
+  return is_limit && limit(value) < limit(stored.value());
 }
 
 // Without the file, only the value that the bootstrap has stored may be replaced.
@@ -30,7 +45,7 @@ Json ReadOwnValues(const std::string& path) {
 }  // namespace
 
 host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder, SettingValues settings,
-                                     SettingValues defaults) {
+                                     SettingValues defaults, SettingsPhase phase) {
   admin::GetConfigsRequest get;
   get.set_name("configs/cluster");
   const auto current = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", get);
@@ -39,17 +54,22 @@ host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder, Setti
   Json own = ReadOwnValues(path);
   settings = WithoutAliases(settings);
   for (const auto& each : current->configs()) {
-    if (each.is_default()) continue;
-    defaults.erase(each.key());
+    if (!each.is_default()) defaults.erase(each.key());
     const auto wanted = settings.find(each.key());
-    if (wanted == settings.end() || wanted->second == each.value()) continue;
+    if (wanted == settings.end() || wanted->second == each.value() ||
+        phase == SettingsPhase::kNewCluster)
+      continue;
+    if (DeletesMoreThan(each, wanted->second) != (phase == SettingsPhase::kDeleting)) {
+      settings.erase(wanted);
+      continue;
+    }
     std::cerr << "weir: " << each.key();
-    if (own[each.key()] == each.value()) {
+    if (each.is_default() || own[each.key()] == each.value()) {
       std::cerr << " changes from " << each.value() << " to " << wanted->second << '\n';
       continue;
     }
     std::cerr << " stays " << each.value()
-              << ", which was set at run time; change it with weir config set\n";
+              << ", which was set at run time or by a manifest; change it with weir config set\n";
     settings.erase(wanted);
   }
   settings.merge(defaults);

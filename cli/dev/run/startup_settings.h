@@ -3,6 +3,7 @@
 // takes precedence over them, so that a restart cannot undo a longer retention.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -10,9 +11,14 @@
 
 namespace weir::cli {
 
+// In a cluster that has data, a change that deletes some waits until the start has succeeded, and a
+// manifest has made its exceptions.
+enum class SettingsPhase : uint8_t { kNewCluster, kKeeping, kDeleting };
+
 // It notes in `folder` which values are its own. `defaults` replace no stored value.
 host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder,
                                      std::map<std::string, std::string> settings,
-                                     std::map<std::string, std::string> defaults);
+                                     std::map<std::string, std::string> defaults,
+                                     SettingsPhase phase);
 
 }  // namespace weir::cli
