@@ -140,6 +140,8 @@ Result<InputRecord> ParseRecordJson(std::string_view line) {
   if (!record) return record;
   if (auto read = ReadHeaders(object["headers"], *record); !read)
     return std::unexpected(read.error());
+  record->is_key_encoded = object.contains("decoded_key");
+  record->is_value_encoded = object.contains("decoded_value");
   if (const JsonValue& time = object["timestamp_ms"]; !time.is_null()) {
     if (!time.is_number_integer() || (time.is_number_unsigned() && !IsWithin(time, INT64_MAX)))
       return Malformed("timestamp_ms must be a number of milliseconds since 1970");

@@ -20,7 +20,8 @@ TEST(RecordJson, KeepsEveryByteOnOneLine) {
     EXPECT_EQ(ParseRecordJson(line).value(), (InputRecord{.value = text,
                                                           .headers = record.headers,
                                                           .timestamp = WallTime{-1},
-                                                          .partition = PartitionIndex(2)}));
+                                                          .partition = PartitionIndex(2),
+                                                          .is_value_encoded = true}));
   }
 }
 

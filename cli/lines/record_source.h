@@ -22,6 +22,9 @@ struct InputRecord {
   std::vector<client::Header> headers = {};
   std::optional<WallTime> timestamp = std::nullopt;
   std::optional<PartitionIndex> partition = std::nullopt;
+  // The line has the stored bytes, which no schema or type must encode again.
+  bool is_key_encoded = false;
+  bool is_value_encoded = false;
   bool operator==(const InputRecord&) const = default;
 };
 

@@ -56,6 +56,13 @@ Result<SubjectVersion> ParseSubjectVersion(std::string_view text,
 }
 
 Result<void> RecordEncoder::Encode(InputRecord& record) const {
+  if ((record.is_key_encoded && (key || key_type != nullptr)) ||
+      (record.is_value_encoded && (value || value_type != nullptr))) {
+    return Fail(Error::Kind::kInvalid,
+                "line " + std::to_string(record.line) +
+                    " is not written: it is encoded already; to copy it, name no schema or type, "
+                    "and to encode it, remove its decoded_ field");
+  }
   if (auto encoded = EncodeField(key, key_type, "key", record.line, record.key); !encoded)
     return encoded;
   return EncodeField(value, value_type, "value", record.line, record.value);
