@@ -5,6 +5,7 @@
 
 #include "cli/cluster/commands.h"
 #include "cli/cluster/mirrored_settings.h"
+#include "cli/cluster/topic_defaults.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/topic_selection.h"
 #include "cli/tiering/given_up_records.h"
@@ -54,6 +55,9 @@ host::Task<int> Get(Cluster& cluster, Common common, ConfigOptions options) {
   request.set_name(options.name());
   auto answer = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", request);
   if (!answer) co_return co_await ComplainOf(cluster, options, answer.error());
+  if (request.name() == "configs/cluster") {
+    for (const std::string& key : options.words) AddTopicDefault(key, *answer);
+  }
   NameUnknownKeys(options, *answer);
   Listing listing({"key", "value", "is_default", "is_ignored", "description"});
   for (const auto& config : answer->configs()) {

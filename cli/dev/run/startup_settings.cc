@@ -5,6 +5,7 @@
 #include <iostream>
 #include <ranges>
 
+#include "cli/cluster/topic_defaults.h"
 #include "common/metadata/cluster_config_table.h"
 
 namespace weir::cli {
@@ -48,11 +49,12 @@ host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder, Setti
                                      SettingValues defaults, SettingsPhase phase) {
   admin::GetConfigsRequest get;
   get.set_name("configs/cluster");
-  const auto current = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", get);
+  auto current = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", get);
   if (!current) co_return Complain(current.error());
   const std::string path = folder + "/startup-settings.json";
   Json own = ReadOwnValues(path);
   settings = WithoutAliases(settings);
+  for (const auto& [key, value] : settings) AddTopicDefault(key, *current);
   for (const auto& each : current->configs()) {
     if (!each.is_default()) defaults.erase(each.key());
     const auto wanted = settings.find(each.key());
