@@ -250,12 +250,13 @@ void AddConfigureCommand(CLI::App* topic_noun, Invocation& invocation) {
   AddYes(verb, invocation);
   AddFormat(verb, invocation);
   OnCluster(verb, invocation, [options](Cluster& cluster, Common common) {
-    return ForEachTopic(cluster, std::move(common), {options->topic},
-                        [options](Cluster& at, Common each, std::string topic) {
-                          return Configure(
-                              at, each,
-                              {.topic = topic, .words = options->words, .resets = options->resets});
-                        });
+    return ForEachTopic(
+        cluster, std::move(common), {options->topic},
+        [options](Cluster& at, Common each, std::string topic) {
+          return Configure(at, each,
+                           {.topic = topic, .words = options->words, .resets = options->resets});
+        },
+        options->words.empty() && options->resets.empty() ? TopicUse::kRead : TopicUse::kChange);
   });
 }
 

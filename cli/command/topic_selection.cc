@@ -46,13 +46,13 @@ bool MatchesTopic(const std::vector<std::string>& words, const std::string& topi
   });
 }
 
-host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& cluster, Common common,
-                                                                   std::vector<std::string> words) {
+host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& cluster,
+                                                                   std::vector<std::string> words,
+                                                                   TopicUse use) {
   words = TopicWordsIn(words);
-  if (common.yes && std::ranges::count(words, "*") > 0)
+  if (use == TopicUse::kChange && std::ranges::count(words, "*") > 0)
     co_return std::unexpected(client::Failure{
-        .message =
-            "with --yes, * may come from an unset variable; to mean all topics, write '?*'"});
+        .message = "* may come from an unset variable; to mean all topics, write '?*'"});
   client::Outcome<weir::admin::v1::ListTopicsResponse> listed;
   if (std::ranges::any_of(words, IsTopicPattern))
     listed = co_await AskAllPages<weir::admin::v1::ListTopicsResponse>(
@@ -64,6 +64,7 @@ host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& clus
     if (!IsTopicPattern(word)) topics.push_back(word);
     for (const auto& each : listed->topics()) {
       std::string name = each.name().substr(each.name().find('/') + 1);
+      if (use == TopicUse::kChange && name.starts_with("__")) continue;
       if (MatchesTopic({word}, name)) topics.push_back(std::move(name));
     }
     if (topics.size() == before)
@@ -76,8 +77,8 @@ host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& clus
 }
 
 host::Task<int> ForEachTopic(Cluster& cluster, Common common, std::vector<std::string> words,
-                             TopicCommand command) {
-  const auto topics = co_await SelectTopics(cluster, common, words);
+                             TopicCommand command, TopicUse use) {
+  const auto topics = co_await SelectTopics(cluster, words, use);
   if (!topics) co_return Complain(topics.error());
   if (words.size() == 1 && *topics == words)
     co_return co_await command(cluster, common, words.front());

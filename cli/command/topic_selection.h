@@ -3,6 +3,7 @@
 // commas. A pattern matches a name that begins with _ only if it begins so too.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -17,15 +18,17 @@ inline constexpr char kTopicListHelp[] =
 
 bool MatchesTopic(const std::vector<std::string>& words, const std::string& topic);
 
-// Each name once. A pattern that matches nothing is an error. So is a bare * with --yes, because an
-// unset variable leaves that of "$PREFIX*".
-host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& cluster, Common common,
-                                                                   std::vector<std::string> words);
+enum class TopicUse : uint8_t { kRead, kChange };
+
+// Each name once. A pattern that matches nothing is an error. For a change, so is a bare *, because
+// an unset variable leaves that of "$PREFIX*", and no pattern matches an internal topic.
+host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(
+    Cluster& cluster, std::vector<std::string> words, TopicUse use = TopicUse::kChange);
 
 // Unless the words are one name, people get a heading for each topic, and programs one list whose
 // items name their topics. A failure does not stop the other topics.
 using TopicCommand = std::function<host::Task<int>(Cluster&, Common, std::string)>;
 host::Task<int> ForEachTopic(Cluster& cluster, Common common, std::vector<std::string> words,
-                             TopicCommand command);
+                             TopicCommand command, TopicUse use = TopicUse::kChange);
 
 }  // namespace weir::cli

@@ -171,7 +171,7 @@ void AddPlanOptions(CLI::App* command, Invocation& invocation, Options* options)
 }
 
 host::Task<int> SetReplicas(Cluster& cluster, Common common, Options options) {
-  const auto names = co_await SelectTopics(cluster, common, std::vector(1, options.topic));
+  const auto names = co_await SelectTopics(cluster, std::vector(1, options.topic));
   if (!names) co_return Complain(names.error());
   v1::ChangeReplicationRequest request;
   for (const std::string& name : *names) {

@@ -282,10 +282,12 @@ void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation) {
   AddFormat(offsets, invocation);
   AddWatch(offsets, invocation);
   OnCluster(offsets, invocation, [options, topics](Cluster& cluster, Common common) {
-    return ForEachTopic(cluster, common, *topics,
-                        [options](Cluster& at, Common each, std::string topic) {
-                          return Offsets(at, each, {topic, options->time});
-                        });
+    return ForEachTopic(
+        cluster, common, *topics,
+        [options](Cluster& at, Common each, std::string topic) {
+          return Offsets(at, each, {topic, options->time});
+        },
+        TopicUse::kRead);
   });
 }
 

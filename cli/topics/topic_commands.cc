@@ -251,7 +251,7 @@ host::Task<int> ConfirmDeletion(Cluster& cluster, Common common, std::vector<std
 }
 
 host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string> words) {
-  const auto selected = co_await SelectTopics(cluster, common, words);
+  const auto selected = co_await SelectTopics(cluster, words);
   if (!selected) co_return Complain(selected.error());
   const std::vector<std::string>& topics = *selected;
   const auto reached = co_await LocateTopic(cluster, topics.front());
@@ -361,7 +361,7 @@ void AddTopicCommands(CLI::App& app, Invocation& invocation) {
   AddFormat(describe, invocation);
   AddWatch(describe, invocation);
   OnCluster(describe, invocation, [topics](Cluster& cluster, Common common) {
-    return ForEachTopic(cluster, std::move(common), *topics, Describe);
+    return ForEachTopic(cluster, std::move(common), *topics, Describe, TopicUse::kRead);
   });
 
   AddAddPartitions(noun, invocation);

@@ -110,6 +110,9 @@ class Records(Case):
             self.assertEqual(self.column(f"weir topic {line}", "topic"), ["eu-a", "eu-b"], line)
         self.refused("weir topic delete 'eu-*' -y", 1, "no topic matches")
         self.refused("weir topic delete '*' -y", 1, "unset variable")
+        self.refused("weir topic configure '*' retention.ms=1", 1, "unset variable")
+        self.sh("weir consume _eu-c --group patterns")
+        self.assertEqual(self.column("weir topic delete '_*' -y", "topic"), ["_eu-c"])
         self.refused("weir topic create six 6", 2, "--partitions")
 
     def test_a_created_queue_gets_what_comes_before_its_first_receive(self):
