@@ -10,8 +10,9 @@ namespace weir::tidy {
 namespace {
 
 bool PollsProcesses(const std::string& path) {
-  return IsWithinAny(path, {"tests/chaos", "tests/cli", "tests/compat", "tests/docs", "tests/stage",
-                            "tests/install", "tests/kubernetes", "tests/blackbox"});
+  return IsWithinAny(path,
+                     {"tests/chaos", "tests/cli", "tests/compat", "tests/docs", "tests/stage",
+                      "tests/install", "tests/kubernetes", "tests/blackbox", "tests/containers"});
 }
 
 bool Contains(const std::vector<std::string>& words, const std::string& word) {
