@@ -140,8 +140,10 @@ void AddVerb(CLI::App* noun, const Verb& verb, Invocation& invocation, ConfigCom
   auto options = std::make_shared<ConfigOptions>();
   CLI::App* added = noun->add_subcommand(verb.name, verb.help);
   auto* words = AddWords(added, verb.word, *options, verb.word_help);
-  auto* topic = added->add_option("-t,--topic", options->topic,
-                                  "This topic's settings; default: the cluster's");
+  auto* topic = added
+                    ->add_option("-t,--topic", options->topic,
+                                 "This topic's settings; default: the cluster's")
+                    ->check(NotEmpty());
   auto* node = added->add_option("--node", options->node, "This node's settings")->excludes(topic);
   auto* group = added->add_option("--group", options->group, "This group's or queue's settings")
                     ->excludes(topic, node);

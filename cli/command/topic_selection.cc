@@ -50,7 +50,10 @@ host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& clus
                                                                    std::vector<std::string> words,
                                                                    TopicUse use) {
   words = TopicWordsIn(words);
-  if (use == TopicUse::kChange && std::ranges::count(words, "*") > 0)
+  const auto is_only_stars = [](const std::string& word) {
+    return !word.empty() && word.find_first_not_of('*') == std::string::npos;
+  };
+  if (use == TopicUse::kChange && std::ranges::any_of(words, is_only_stars))
     co_return std::unexpected(client::Failure{
         .message = "* may come from an unset variable; to mean all topics, write '?*'"});
   client::Outcome<weir::admin::v1::ListTopicsResponse> listed;
