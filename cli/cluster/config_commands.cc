@@ -10,6 +10,7 @@
 #include "cli/command/topic_selection.h"
 #include "cli/tiering/given_up_records.h"
 #include "cli/words/setting_units.h"
+#include "common/metadata/cluster_config_table.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {
@@ -56,7 +57,10 @@ host::Task<int> Get(Cluster& cluster, Common common, ConfigOptions options) {
   auto answer = co_await Ask<admin::GetConfigsResponse>(cluster, "Configs/GetConfigs", request);
   if (!answer) co_return co_await ComplainOf(cluster, options, answer.error());
   if (request.name() == "configs/cluster") {
-    for (const std::string& key : options.words) AddTopicDefault(key, *answer);
+    for (std::string& key : options.words) {
+      if (const auto own = metadata::TopicConfigOfBrokers(key); !own.empty()) key = own;
+      AddTopicDefault(key, *answer);
+    }
   }
   NameUnknownKeys(options, *answer);
   Listing listing({"key", "value", "is_default", "is_ignored", "description"});

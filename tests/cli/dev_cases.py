@@ -104,8 +104,10 @@ class DevClusters(Case):
             "KAFKA_LISTENERS": f"INTERNAL://127.0.0.1:{port},HOST://127.0.0.1:{port + 1}",
             "KAFKA_ADVERTISED_LISTENERS": f"INTERNAL://127.0.0.2:1,HOST://127.0.0.1:{port + 1}",
             "KAFKA_HEAP_OPTS": "-Xmx1g",
+            "KAFKA_LOG_RETENTION_HOURS": "1",
         }
-        _, kafka = self.launch("--kafka-environment")
+        _, kafka = self.launch("--kafka-environment", "-c", "log.retention.hours=2")
+        self.assertEqual(self.column("weir config get log.retention.hours", "value"), ["7200000"])
         self.sh(f"echo a | kcat -P -b {kafka} -t fresh")
         self.assertIn("127.0.0.2:1", self.sh(f"kcat -L -b 127.0.0.1:{port}"))
         self.assertIn("KAFKA_HEAP_OPTS has no effect", self.log())

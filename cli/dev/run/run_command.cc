@@ -9,6 +9,7 @@
 #include "cli/dev/run/commands.h"
 #include "cli/dev/run/foreground_cluster.h"
 #include "cli/dev/run/kafka_environment.h"
+#include "cli/dev/run/startup_settings.h"
 #include "cli/words/setting_units.h"
 
 namespace weir::cli {
@@ -38,6 +39,10 @@ Result<void> AddKafkaEnvironment(RunOptions& options) {
     options.advertise = read->advertised;
   }
   options.settings.merge(read->settings);
+  for (const auto& [key, value] : read->settings)
+    std::cerr << "weir: the variable for " << key << " has no effect, because an option sets it\n";
+  if (options.listen != read->listeners)
+    std::cerr << "weir: any variables for listeners have no effect beside --listen\n";
   options.defaults["auto.create.topics.enable"] = "true";
   if (read->log_directory.empty() || !options.dev.folder.empty()) return {};
   if (std::error_code ignored;
@@ -67,6 +72,7 @@ int RunDev(Common common, RunArguments arguments) {
     if (!setting) return Complain(setting.error().message, kUsage);
     options.settings[setting->first] = setting->second;
   }
+  options.settings = WithoutAliases(options.settings);
   if (arguments.reads_kafka_environment) {
     if (auto added = AddKafkaEnvironment(options); !added)
       return Complain(added.error().message, kUsage);

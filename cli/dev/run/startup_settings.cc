@@ -14,15 +14,6 @@ namespace {
 namespace admin = weir::admin::v1;
 using SettingValues = std::map<std::string, std::string>;
 
-// Of several names for one setting, its own wins, and then that in the smallest unit.
-SettingValues WithoutAliases(SettingValues settings) {
-  for (const metadata::BrokerName& each : metadata::BrokerNames() | std::views::reverse) {
-    const auto alias = settings.extract(std::string(each.name));
-    if (alias) settings.emplace(each.key, metadata::ValueOfBrokers(each.name, alias.mapped()));
-  }
-  return settings;
-}
-
 bool DeletesMoreThan(const admin::Config& stored, const std::string& value) {
   const auto gains = [&](const char* word) {
     return value.contains(word) && !stored.value().contains(word);
@@ -45,6 +36,14 @@ Json ReadOwnValues(const std::string& path) {
 
 }  // namespace
 
+SettingValues WithoutAliases(SettingValues settings) {
+  for (const metadata::BrokerName& each : metadata::BrokerNames() | std::views::reverse) {
+    const auto alias = settings.extract(std::string(each.name));
+    if (alias) settings.emplace(each.key, metadata::ValueOfBrokers(each.name, alias.mapped()));
+  }
+  return settings;
+}
+
 host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder, SettingValues settings,
                                      SettingValues defaults, SettingsPhase phase) {
   admin::GetConfigsRequest get;
@@ -53,7 +52,6 @@ host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder, Setti
   if (!current) co_return Complain(current.error());
   const std::string path = folder + "/startup-settings.json";
   Json own = ReadOwnValues(path);
-  settings = WithoutAliases(settings);
   for (const auto& [key, value] : settings) AddTopicDefault(key, *current);
   for (const auto& each : current->configs()) {
     if (!each.is_default()) defaults.erase(each.key());

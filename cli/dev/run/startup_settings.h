@@ -15,6 +15,9 @@ namespace weir::cli {
 // manifest has made its exceptions.
 enum class SettingsPhase : uint8_t { kNewCluster, kKeeping, kDeleting };
 
+// Of several names for one setting, its own wins, and then that in the smallest unit.
+std::map<std::string, std::string> WithoutAliases(std::map<std::string, std::string> settings);
+
 // It notes in `folder` which values are its own. `defaults` replace no stored value.
 host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder,
                                      std::map<std::string, std::string> settings,
