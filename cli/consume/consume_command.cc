@@ -70,24 +70,64 @@ namespace logs = weir::log::v1;
 
 using Offsets = std::map<PartitionIndex, Offset>;
 
+// A lookup by time also finds transaction markers, which have the time of their commit, and aborted
+// records. Nothing: no record from `config.offset` on is as late.
+host::Task<Answer<std::optional<Offset>>> FirstRecordAt(Cluster& cluster,
+                                                        client::ConsumerConfig config,
+                                                        WallTime at) {
+  Answer<std::optional<Offset>> found;
+  Callback<void()> wake;
+  const auto finish = [&](Answer<std::optional<Offset>> outcome) {
+    if (!wake) return;
+    found = std::move(outcome);
+    cluster.host.strand.Post(std::exchange(wake, nullptr));
+  };
+  client::Consumer::Events events;
+  events.records = [&](PartitionIndex, const std::vector<client::ReadRecord>& records) {
+    const auto first =
+        std::ranges::find_if(records, [&](const auto& each) { return each.timestamp >= at; });
+    if (first != records.end()) finish(first->offset);
+  };
+  events.end = [&](const Answer<void>& how) {
+    how ? finish(std::nullopt) : finish(std::unexpected(how.error()));
+  };
+  client::Consumer consumer(cluster.host, cluster.routing, std::move(config), std::move(events));
+  co_await host::AwaitDone([&](auto done) {
+    wake = std::move(done);
+    consumer.Start();
+  });
+  co_return found;
+}
+
 // Where the partition has its first record of `at` or later, or will have it; without `at`, `last`
 // offsets before the end, or the beginning.
 host::Task<client::Outcome<Offset>> OffsetOf(Cluster& cluster, std::string topic, int32_t partition,
                                              std::optional<WallTime> at, int64_t last,
                                              bool read_committed) {
+  // The end is read first, so that no record which arrives during the search is passed over.
+  auto bounds = co_await AskLeader<logs::OffsetsResponse>(cluster, topic, partition, "Offsets",
+                                                          logs::OffsetsRequest());
+  if (!bounds) co_return std::unexpected(bounds.error());
+  const int64_t end = read_committed ? bounds->last_stable_offset() : bounds->high_watermark();
   if (at) {
     logs::OffsetForTimeRequest request;
     request.set_timestamp_ms(at->ms);
     auto found = co_await AskLeader<logs::OffsetForTimeResponse>(cluster, topic, partition,
                                                                  "OffsetForTime", request);
     if (!found) co_return std::unexpected(found.error());
-    if (found->offset() >= 0) co_return Offset(found->offset());
+    if (found->offset() < 0) co_return Offset(end);
+    if (found->offset() >= end) co_return Offset(found->offset());
+    const client::ConsumerConfig search{.topic = topic,
+                                        .partitions = {PartitionIndex(partition)},
+                                        .start = client::ConsumerConfig::Start::kOffset,
+                                        .offset = Offset(found->offset()),
+                                        .until_end = true,
+                                        .read_committed = read_committed};
+    const auto first = co_await FirstRecordAt(cluster, search, *at);
+    if (!first) co_return std::unexpected(client::FailureOf(first.error()));
+    co_return first->value_or(Offset(end));
   }
-  auto bounds = co_await AskLeader<logs::OffsetsResponse>(cluster, topic, partition, "Offsets",
-                                                          logs::OffsetsRequest());
-  if (!bounds) co_return std::unexpected(bounds.error());
-  const int64_t end = read_committed ? bounds->last_stable_offset() : bounds->high_watermark();
-  co_return Offset(at ? end : std::max(bounds->log_start(), end - last));
+  co_return Offset(std::max(bounds->log_start(), end - last));
 }
 
 // Where each partition is to be read from, which its leader is asked for.

@@ -6,6 +6,8 @@ import json
 import re
 import struct
 
+from confluent_kafka import Producer
+
 from tests.cli.case import Case
 from tests.stage.stage import Stage
 
@@ -84,6 +86,19 @@ class Records(Case):
         ):
             self.assertEqual(self.sh(f"weir consume ranged {options} -f %o"), offsets, options)
         self.refused("weir group seek g --to 1777643100000", 1, "--to-time 1777643100000")
+
+    def test_a_time_range_passes_over_transaction_markers(self):
+        self.sh("weir topic create backfill -c retention.ms=forever")
+        servers = self.value("weir dev start")["kafka"]
+        producer = Producer({"bootstrap.servers": servers, "transactional.id": "backfill"})
+        producer.init_transactions()
+        for second in range(1, 5):
+            producer.begin_transaction()
+            producer.produce("backfill", str(second), timestamp=second * 1000)
+            producer.commit_transaction()
+        self.assertEqual(
+            self.sh("weir consume backfill --from-time @2 --until-time @4 -f %v"), "23"
+        )
 
     def test_lag_includes_partitions_without_a_commit(self):
         self.sh(
