@@ -120,11 +120,11 @@ void TakeDecimalNumbers(CLI::App& app) {
 }
 
 void TakePaths(CLI::App& app) {
-  for (const char* name : {"--dir", "--output", "--tls-ca", "--tls-cert", "--tls-key",
-                           "--password-file", "--token-file", "--new-password-file", "--source-ca",
-                           "--source-password-file", "--source-token-file", "--source-config",
-                           "--source-cert", "--source-key", "--source-http-ca",
-                           "--source-registry-password-file"}) {
+  for (const char* name :
+       {"--dir", "--output", "--tls-ca", "--tls-cert", "--tls-key", "--password-file",
+        "--token-file", "--new-password-file", "--source-ca", "--source-password-file",
+        "--source-token-file", "--source-config", "--source-cert", "--source-key",
+        "--source-http-ca", "--source-registry-password-file"}) {
     CLI::Option* option = app.get_option_no_throw(name);
     if (option != nullptr) option->transform(CLI::Validator(MakePath, ""));
   }
@@ -180,6 +180,12 @@ std::vector<std::string> WordsToParse(std::vector<std::string> typed) {
   if (!typed.empty() && typed.front() == "help") {
     typed.erase(typed.begin());
     typed.emplace_back("--help");
+  }
+  // The parser would take the next word for the value of --name=.
+  for (auto word = typed.begin(); word != typed.end() && *word != "--"; ++word) {
+    if (!word->starts_with("--") || word->find('=') != word->size() - 1) continue;
+    word->pop_back();
+    word = typed.emplace(word + 1);
   }
   std::ranges::reverse(typed);
   return typed;

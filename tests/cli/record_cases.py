@@ -128,6 +128,7 @@ class Records(Case):
         self.refused("weir topic configure '*' retention.ms=1", 1, "unset variable")
         self.refused("weir topic delete '**' -y", 1, "unset variable")
         self.refused("weir config set --topic '' retention.ms=1", 2, "empty")
+        self.refused("weir config set retention.ms=1 --topic= --dry-run", 2, "empty")
         self.sh("weir consume _eu-c --group patterns")
         self.assertEqual(self.column("weir topic delete '_*' -y", "topic"), ["_eu-c"])
         self.refused("weir topic create six 6", 2, "--partitions")
