@@ -27,7 +27,7 @@ class Records(Case):
         return sorted(map(json.loads, lines), key=lambda each: (each["partition"], each["offset"]))
 
     def test_json_copies_whole_records(self):
-        self.sh("weir topic create original copy -p 2")
+        self.sh("weir topic create original copy -p 2 -c retention.ms=forever")
         binary = base64.b64encode(bytes(range(256))).decode()
         headers = [{"key": "a", "value": None}, {"key": "a", "value_base64": binary}]
         records = [
