@@ -29,7 +29,7 @@ struct ConsumeOptions {
   int partition = -1;
   bool follow = false;
   bool read_committed = false;
-  std::optional<int64_t> until_offset;
+  int64_t until_offset = INT64_MAX;
   std::string until_time;
   std::string group;
   std::string rack;
@@ -61,6 +61,7 @@ client::ConsumerConfig ConfigOf(const ConsumeOptions& options, const StartWord& 
                                 .offset = start.offset,
                                 .rack = options.rack,
                                 .until_end = !options.follow,
+                                .until_offset = Offset(options.until_offset),
                                 .read_committed = options.read_committed};
   if (options.partition >= 0) config.partitions.insert(PartitionIndex(options.partition));
   return config;
@@ -69,35 +70,6 @@ client::ConsumerConfig ConfigOf(const ConsumeOptions& options, const StartWord& 
 namespace logs = weir::log::v1;
 
 using Offsets = std::map<PartitionIndex, Offset>;
-
-// A lookup by time also finds transaction markers, which have the time of their commit, and aborted
-// records. Nothing: no record from `config.offset` on is as late.
-host::Task<Answer<std::optional<Offset>>> FirstRecordAt(Cluster& cluster,
-                                                        client::ConsumerConfig config,
-                                                        WallTime at) {
-  Answer<std::optional<Offset>> found;
-  Callback<void()> wake;
-  const auto finish = [&](Answer<std::optional<Offset>> outcome) {
-    if (!wake) return;
-    found = std::move(outcome);
-    cluster.host.strand.Post(std::exchange(wake, nullptr));
-  };
-  client::Consumer::Events events;
-  events.records = [&](PartitionIndex, const std::vector<client::ReadRecord>& records) {
-    const auto first =
-        std::ranges::find_if(records, [&](const auto& each) { return each.timestamp >= at; });
-    if (first != records.end()) finish(first->offset);
-  };
-  events.end = [&](const Answer<void>& how) {
-    how ? finish(std::nullopt) : finish(std::unexpected(how.error()));
-  };
-  client::Consumer consumer(cluster.host, cluster.routing, std::move(config), std::move(events));
-  co_await host::AwaitDone([&](auto done) {
-    wake = std::move(done);
-    consumer.Start();
-  });
-  co_return found;
-}
 
 // Where the partition has its first record of `at` or later, or will have it; without `at`, `last`
 // offsets before the end, or the beginning.
@@ -115,17 +87,7 @@ host::Task<client::Outcome<Offset>> OffsetOf(Cluster& cluster, std::string topic
     auto found = co_await AskLeader<logs::OffsetForTimeResponse>(cluster, topic, partition,
                                                                  "OffsetForTime", request);
     if (!found) co_return std::unexpected(found.error());
-    if (found->offset() < 0) co_return Offset(end);
-    if (found->offset() >= end) co_return Offset(found->offset());
-    const client::ConsumerConfig search{.topic = topic,
-                                        .partitions = {PartitionIndex(partition)},
-                                        .start = client::ConsumerConfig::Start::kOffset,
-                                        .offset = Offset(found->offset()),
-                                        .until_end = true,
-                                        .read_committed = read_committed};
-    const auto first = co_await FirstRecordAt(cluster, search, *at);
-    if (!first) co_return std::unexpected(client::FailureOf(first.error()));
-    co_return first->value_or(Offset(end));
+    co_return Offset(found->offset() < 0 ? end : found->offset());
   }
   co_return Offset(std::max(bounds->log_start(), end - last));
 }
@@ -152,10 +114,9 @@ host::Task<client::Outcome<void>> CommitEnds(Cluster& cluster, client::ConsumerC
                                              std::string group, Offsets reached) {
   client::Outcome<void> done;
   if (group.empty() || !config.read_committed) co_return done;
-  for (const auto& [partition, end] : config.ends) {
+  for (const auto& [partition, end] : reached) {
     if (done && end > config.offsets[partition])
-      done = co_await CommitOffset(cluster, group, config.topic, partition,
-                                   std::min(end, reached[partition]));
+      done = co_await CommitOffset(cluster, group, config.topic, partition, end);
   }
   co_return done;
 }
@@ -213,19 +174,14 @@ host::Task<int> Consume(Cluster& cluster, Common common, ConsumeOptions options,
   const auto until = MomentIfGiven(options.until_time, cluster.host.clock.WallNow());
   if (!from || !until) co_return Complain((from ? until : from).error().message, kUsage);
   client::Outcome<Offsets> starts;
-  client::Outcome<Offsets> ends;
   if (*from || start.last > 0) starts = co_await OffsetsOf(cluster, options, *from, start.last);
   if (!options.group.empty())
     starts = co_await ResumeGroup(cluster, options.group, options.topic, options.partition);
-  if (*until || options.until_offset || (!options.group.empty() && !options.follow))
-    ends = co_await OffsetsOf(cluster, options, *until, 0);
-  if (!starts || !ends)
-    co_return co_await ComplainOfTopic(cluster, options.topic, (starts ? ends : starts).error(),
-                                       "read");
+  if (!starts) co_return co_await ComplainOfTopic(cluster, options.topic, starts.error(), "read");
   if (!starts->empty()) config.start = client::ConsumerConfig::Start::kOffset;
   config.offsets = *starts;
-  for (const auto& [partition, end] : *ends)
-    config.ends[partition] = std::min(end, Offset(options.until_offset.value_or(INT64_MAX)));
+  config.from_time = *from;
+  config.until_time = *until;
   const auto read = co_await Read(cluster, std::move(config), options);
   if (read) co_return kOk;
   co_return co_await ComplainOfTopic(cluster, options.topic, read.error(), "read");

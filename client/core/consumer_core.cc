@@ -186,11 +186,8 @@ bool ConsumerCore::JudgeBounds(PartitionIndex index, Partition& partition,
     bool latest = config_.start == ConsumerConfig::Start::kLatest;
     partition.next = latest ? bounds.high_watermark : bounds.log_start;
   }
-  if (config_.until_end && partition.end < Offset(0)) {
-    const auto own = config_.ends.find(index);
-    partition.end =
-        std::min(bounds.high_watermark, own != config_.ends.end() ? own->second : Offset::Max());
-  }
+  if (config_.until_end && partition.end < Offset(0))
+    partition.end = std::min(bounds.high_watermark, config_.until_offset);
   bool beyond = partition.next > std::max(bounds.log_end, bounds.high_watermark);
   if (partition.next < bounds.log_start || beyond) {
     std::string held =
@@ -221,11 +218,26 @@ void ConsumerCore::Fetched(uint64_t request, FetchedRun run, Instant now) {
   });
   if (!run.records.empty()) partition.next = run.records.back().offset + 1;
   partition.next = std::max(partition.next, run.next_offset);
+  KeepTimeRange(partition, run.records);
+  // A caller may commit the position, so it must not pass the records that were cut off.
+  if (config_.until_end) partition.next = std::min(partition.next, partition.end);
   if (!run.records.empty()) {
+    partition.has_delivered = true;
     effects_.push_back(effect::Deliver{index, std::move(run.records)});
   }
   CheckDone(partition);
   Advance(now);
+}
+
+void ConsumerCore::KeepTimeRange(Partition& partition, std::vector<ReadRecord>& records) const {
+  const auto first_at = [&](WallTime at) {
+    return std::ranges::find_if(records, [&](const auto& each) { return each.timestamp >= at; });
+  };
+  if (config_.from_time && !partition.has_delivered)
+    records.erase(records.begin(), first_at(*config_.from_time));
+  const auto late = config_.until_time ? first_at(*config_.until_time) : records.end();
+  if (late != records.end()) partition.end = late->offset;
+  records.erase(late, records.end());
 }
 
 void ConsumerCore::CheckDone(Partition& partition) {

@@ -35,8 +35,13 @@ struct ConsumerConfig {
   std::string rack;
   // Finish at the high watermark that each partition had when it was first asked.
   bool until_end = false;
-  // With until_end: these partitions finish before these offsets at the latest.
-  std::map<PartitionIndex, Offset> ends = {};
+  // With until_end: a partition finishes before this offset, and before its first record of this
+  // time or later.
+  Offset until_offset = Offset::Max();
+  std::optional<WallTime> until_time = std::nullopt;
+  // Skips what precedes a partition's first record of this time or later. A lookup by time is not
+  // enough, because it also finds transaction markers and aborted records.
+  std::optional<WallTime> from_time = std::nullopt;
   // Leave out aborted transactions, and wait at open ones. The last stable offset then takes the
   // place of the high watermark, for until_end and for kLatest.
   bool read_committed = false;
@@ -145,6 +150,7 @@ class ConsumerCore {
     Offset next{-1};
     // With until_end: where it is done; -1: not yet known.
     Offset end{-1};
+    bool has_delivered = false;
     // Read instead of the leader; and from when on the leader may name another.
     std::optional<NodeId> nearest;
     Instant nearest_from;
@@ -167,6 +173,7 @@ class ConsumerCore {
   // `node` has refused, or was not reached.
   void Retry(Partition& partition, NodeId node, const Refusal& refusal, Instant now);
   bool JudgeBounds(PartitionIndex index, Partition& partition, const LogBounds& bounds);
+  void KeepTimeRange(Partition& partition, std::vector<ReadRecord>& records) const;
   void CheckDone(Partition& partition);
   void FinishIfDone();
   void Fail(Refusal refusal);

@@ -112,6 +112,29 @@ TEST(ConsumerCore, EndsAtTheHighWatermarkOfItsStart) {
   EXPECT_EQ(script.cancels, 1);
 }
 
+TEST(ConsumerCore, KeepsItsPositionBeforeRecordsThatItDidNotDeliver) {
+  Script script({.until_end = true});
+  script.Locate({kFirst});
+  script.Bounds(0, 2);
+  script.Fetch(RunOf(0, 9, 9));
+  EXPECT_EQ(script.core.positions().at(PartitionIndex(0)), Offset(2));
+}
+
+TEST(ConsumerCore, DeliversFromTheFirstRecordOfOneTimeUntilTheFirstOfAnother) {
+  Script script({.until_end = true, .until_time = WallTime{20}, .from_time = WallTime{10}});
+  script.Locate({kFirst});
+  script.Bounds(0, 9);
+  for (int64_t offset = 0; const int64_t ms : {5, 10, 5, 20, 15}) {
+    FetchedRun run = RunOf(offset, offset + 1, 9);
+    run.records[0].timestamp = WallTime{ms};
+    script.Fetch(std::move(run));
+    ++offset;
+  }
+  EXPECT_TRUE(script.finished);
+  EXPECT_EQ(script.offsets, (std::vector<int64_t>{1, 2}));
+  EXPECT_EQ(script.core.positions().at(PartitionIndex(0)), Offset(3));
+}
+
 TEST(ConsumerCore, FinishesAtOnceWhereThereIsNothing) {
   Script script({.until_end = true});
   script.Locate({kFirst, kFirst});
