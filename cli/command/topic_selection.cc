@@ -5,22 +5,21 @@
 
 #include <algorithm>
 #include <iostream>
+#include <iterator>
 #include <ranges>
 #include <set>
 #include <utility>
 
 #include "cli/command/pages.h"
+#include "common/flags/values.h"
 
 namespace weir::cli {
 namespace {
 
 std::vector<std::string> TopicWordsIn(const std::vector<std::string>& lists) {
   std::vector<std::string> words;
-  for (const std::string& list : lists) {
-    if (list.empty()) words.emplace_back();
-    for (const auto word : std::views::split(list, ','))
-      words.emplace_back(word.begin(), word.end());
-  }
+  for (const std::string& list : lists)
+    std::ranges::move(flags::SplitAtCommas(list), std::back_inserter(words));
   return words;
 }
 

@@ -17,10 +17,6 @@
 namespace weir::cli {
 namespace {
 
-int PortOf(const std::string& endpoint) {
-  return std::atoi(endpoint.substr(endpoint.rfind(':') + 1).c_str());
-}
-
 std::string AtPort(int port) { return "127.0.0.1:" + std::to_string(port); }
 
 std::vector<DevProcess*> NodesOf(DevState& state) {
@@ -181,6 +177,10 @@ Result<void> LeaveTakenPorts(const PortsAsked& asked, DevState& state) {
 }
 
 }  // namespace
+
+int PortOf(const std::string& endpoint) {
+  return std::atoi(endpoint.substr(endpoint.rfind(':') + 1).c_str());
+}
 
 // An abstract socket is a lock that has the scope of the ports, and ends with the process.
 bool ClaimConventionalPorts() {

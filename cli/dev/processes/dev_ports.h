@@ -30,6 +30,8 @@ struct PortsAsked {
   std::optional<int> client = std::nullopt;
 };
 
+int PortOf(const std::string& endpoint);
+
 // Whether a new cluster of this process may take the conventional ports. Of several commands that
 // run at once only one may, and none with WEIR_DEV_PORTS=free.
 bool ClaimConventionalPorts();

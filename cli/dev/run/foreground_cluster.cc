@@ -83,10 +83,6 @@ Result<void> AdoptController(const DevState& old, DevState& state) {
   return {};
 }
 
-int PortNumberOf(const std::string& listener) {
-  return static_cast<int>(std::strtol(listener.c_str() + (listener.rfind(':') + 1), nullptr, 10));
-}
-
 Result<DevState> PlanRun(const RunOptions& options) {
   const std::string folder = options.dev.absolute_folder();
   if (auto created = CreateDevFolder(folder); !created) return std::unexpected(created.error());
@@ -101,11 +97,11 @@ Result<DevState> PlanRun(const RunOptions& options) {
     if (each.ends_with(":0"))
       return Fail(Error::Kind::kInvalid,
                   "--listen needs a port; for free ones, leave it out and set WEIR_DEV_PORTS=free");
-    ports.reserved.insert(PortNumberOf(each));
+    ports.reserved.insert(PortOf(each));
   }
   if (old && !old->processes.empty()) {
     for (const std::string& each : old->processes.front().Listens())
-      ports.reserved.insert(PortNumberOf(each));
+      ports.reserved.insert(PortOf(each));
   }
   auto state = PlanNew(options.dev, ports);
   if (!state) return state;
