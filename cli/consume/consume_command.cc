@@ -6,6 +6,7 @@
 #include <iostream>
 #include <optional>
 
+#include "cli/command/output_pipe.h"
 #include "cli/consume/commands.h"
 #include "cli/consume/group_offsets.h"
 #include "cli/consume/record_printer.h"

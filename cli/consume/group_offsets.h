@@ -16,9 +16,6 @@ host::Task<client::Outcome<std::map<PartitionIndex, Offset>>> ResumeGroup(Cluste
                                                                           std::string topic,
                                                                           int partition);
 
-// If standard output is a pipe, waits until it is read. Returns false if its reader has closed it.
-host::Task<bool> AwaitReaderOfOutput(host::Host host, bool is_one_record);
-
 host::Task<client::Outcome<void>> CommitOffset(Cluster& cluster, std::string group,
                                                std::string topic, PartitionIndex partition,
                                                Offset next);

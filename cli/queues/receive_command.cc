@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/command/output_pipe.h"
 #include "cli/lines/record_format.h"
 #include "cli/queues/commands.h"
 #include "cli/queues/queue_call.h"
@@ -192,8 +193,14 @@ class QueueReceiver {
   }
 
   host::Task<int> PrintAndAcknowledge(const Received& records) {
-    const bool is_printed = PrintRecords(records);
+    bool is_printed = PrintRecords(records);
     if (records.empty()) co_return kOk;
+    if (is_printed && !options_.releases)
+      is_printed = co_await AwaitReaderOfOutput(cluster_.host, records.size() == 1);
+    if (!is_printed)
+      Complain(
+          "the output was not read to its end, so its last records are released; limit them with "
+          "--count");
     auto request = RequestForQueue<admin::AcknowledgeRecordsRequest>(options_.queue);
     request.set_topic(options_.topic);
     auto* receipts = options_.releases || !is_printed ? request.mutable_release()

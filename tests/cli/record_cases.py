@@ -149,6 +149,11 @@ class Records(Case):
         self.assertIn("began at the end", self.sh("weir queue receive late --topic jobs 2>&1"))
         for use in ("queue all reads jobs", "route r reads jobs", "route r writes to done"):
             self.refused("weir topic delete jobs done", 2, use)
+        self.sh("weir topic create piped -p 1; seq 3 | weir produce piped")
+        self.sh("weir queue create piped -t piped --from-beginning")
+        self.refused("(weir queue receive piped -n 3 --wait 20s | read -r)", 1, "are released")
+        self.assertEqual(self.sh("weir queue receive piped -n 3 --wait 20s"), "1\n2\n3\n")
+        self.sh("weir queue delete piped -y")
         self.refused("weir queue delete all", 2, "1 unfinished")
         self.sh("weir queue delete all -y")
         self.assertEqual(self.column("weir queue list", "queue"), ["binary", "late", "new"])
