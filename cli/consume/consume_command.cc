@@ -265,11 +265,12 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
   auto* beginning = consume->add_flag(
       "--from-beginning", options->from_beginning,
       "From the oldest record, unless --group has a commit; the default without --follow");
-  auto* offset = consume
-                     ->add_option("-o,--offset", options->offset,
-                                  "From this offset in each partition: a number, beginning, end, "
-                                  "or -10 for the last 10")
-                     ->excludes(beginning);
+  auto* offset =
+      consume
+          ->add_option("-o,--offset", options->offset,
+                       "From this offset in each partition: a number, beginning, end, "
+                       "or -10 for the last 10 offsets, which include transaction markers")
+          ->excludes(beginning);
   consume
       ->add_option("--from-time", options->from_time,
                    "From the first record of this time or later: 2026-05-01T13:45:00Z, -90m, "

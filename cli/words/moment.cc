@@ -55,6 +55,7 @@ std::optional<int64_t> ParseTimeOfDay(std::string_view text) {
   if (Take(text, '.')) {
     auto fraction = TakeNumber(text, 3);
     if (!fraction) return std::nullopt;
+    text.remove_prefix(std::min(text.find_first_not_of("0123456789"), text.size()));
     ms += *fraction;
   }
   if (Take(text, 'Z')) return text.empty() ? std::optional(ms) : std::nullopt;
@@ -89,7 +90,9 @@ std::optional<int64_t> ParseDate(std::string_view text) {
 // "@1714571100", as `date -d` takes it.
 std::optional<int64_t> ParseSeconds(std::string_view text) {
   auto number = TakeNumber(text);
-  if (!number || !text.empty() || *number > INT64_MAX / 1000) return std::nullopt;
+  // A larger number was meant as milliseconds.
+  constexpr int64_t kSecondsIn5138 = 100'000'000'000;
+  if (!number || !text.empty() || *number >= kSecondsIn5138) return std::nullopt;
   return *number * 1000;
 }
 
@@ -100,6 +103,11 @@ Result<WallTime> Milliseconds(int64_t number) {
   constexpr int64_t kMillisecondsIn1973 = 100'000'000'000;
   constexpr int64_t kMillisecondsIn5138 = 100'000'000'000'000;
   const std::string text = std::to_string(number);
+  if (text.size() == 8 && text.starts_with("20")) {
+    const std::string date = text.substr(0, 4) + "-" + text.substr(4, 2) + "-" + text.substr(6);
+    if (ParseDate(date))
+      return Fail(Error::Kind::kInvalid, "'" + text + "' looks like a date: write " + date);
+  }
   if (number >= kSecondsIn1973 && number < kMillisecondsIn1973) {
     return Fail(Error::Kind::kInvalid, "'" + text + "' looks like seconds since 1970: write @" +
                                            text + " for those, or " + text +

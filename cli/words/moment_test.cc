@@ -19,6 +19,7 @@ TEST(Moment, IsReadInAllItsForms) {
                                                     {"2024-05-01T09:15:00-04:30", 1714571100000},
                                                     {"@1714571100", 1714571100000},
                                                     {"@0", 0},
+                                                    {"1970-01-01T00:00:01.002003+00:00", 1002},
                                                     {"86400000", 86'400'000},
                                                     {"-1s", kNow.ms - 1000},
                                                     {"-5ms", kNow.ms - 5},
@@ -53,6 +54,7 @@ TEST(Moment, IsRefusedWithWordsThatSayWhatWouldBeRight) {
                            "@",
                            "@x",
                            "@-5",
+                           "@1714571100000",
                            "@99999999999999999"}) {
     auto moment = ParseMoment(text, kNow);
     ASSERT_FALSE(moment) << text;
@@ -63,6 +65,7 @@ TEST(Moment, IsRefusedWithWordsThatSayWhatWouldBeRight) {
 TEST(Moment, IsNotGuessedFromANumberOfAnotherUnit) {
   auto seconds = ParseMoment("1714571100", kNow);
   ASSERT_FALSE(seconds);
+  EXPECT_FALSE(ParseMoment("20300101", {}));
   EXPECT_NE(seconds.error().message.find("write @1714571100"), std::string::npos);
   for (const char* text : {"100000000", "99999999999", "1714571100000000", "1714571100000000000"}) {
     EXPECT_FALSE(ParseMoment(text, kNow)) << text;
