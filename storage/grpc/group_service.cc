@@ -59,7 +59,10 @@ struct GroupPositions {
 
   int64_t Lag(const TopicPartition& partition, const metrics::LogRange& range) const {
     const auto shared = progress.find(partition);
-    if (shared != progress.end()) return shared->second.Lag(range.log_start, range.high_watermark);
+    if (shared != progress.end()) {
+      return std::min(shared->second.Lag(range.log_start, range.high_watermark),
+                      metrics::LagOf(shared->second.start_offset, range));
+    }
     const Offset offset(committed.at(partition));
     // A queue chooses its start offset when it first reads the partition.
     if (is_share_group && range.log_start < range.high_watermark) return kUnknown;

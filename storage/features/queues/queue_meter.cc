@@ -147,7 +147,7 @@ host::Task<std::vector<admin::v1::Queue>> QueueMeter::Measure(Groups groups, boo
   const auto ranges = co_await coordinator::FindLogRanges(core_.peers, std::move(partitions),
                                                           /*timestamp_ms=*/-1, timeout);
   for (const auto& [id, range] : ranges)
-    reports.ranges[id] = {range.log_start, range.high_watermark};
+    reports.ranges[id] = {range.log_start, range.high_watermark, range.trailing_markers};
   co_await AddViews(stored, timeout, reports);
   co_await AddTimestamps(stored, reports);
   const WallTime now = core_.host.clock.WallNow();

@@ -48,6 +48,13 @@ int64_t AgeMsOf(const StoredQueue& queue, const StoredPartition& partition,
 
 int64_t SumIfKnown(int64_t a, int64_t b) { return a < 0 || b < 0 ? kUnknown : a + b; }
 
+// The queue may count the markers after the last record as finished already, or not yet.
+int64_t DepthOf(const Progress& progress, const LeaderReports::Range& range) {
+  const int64_t offsets = range.high_watermark - std::max(progress.start_offset, range.log_start);
+  return std::min(progress.Lag(range.log_start, range.high_watermark),
+                  std::max<int64_t>(0, offsets - range.trailing_markers));
+}
+
 }  // namespace
 
 StoredQueue StoredQueueOf(const metadata::Image& image, const std::string& group,
@@ -72,7 +79,7 @@ std::optional<Offset> OldestOffsetOf(const StoredQueue& queue, const StoredParti
   if (found == reports.ranges.end()) return std::nullopt;
   const LeaderReports::Range& range = found->second;
   const Progress progress = EffectiveProgress(queue, partition, range);
-  if (progress.Lag(range.log_start, range.high_watermark) == 0) return std::nullopt;
+  if (DepthOf(progress, range) == 0) return std::nullopt;
   return std::max(progress.start_offset, range.log_start);
 }
 
@@ -97,7 +104,7 @@ admin::v1::Backlog BacklogOf(const StoredQueue& queue, const StoredPartition& pa
   }
   const LeaderReports::Range& range = found->second;
   const Progress progress = EffectiveProgress(queue, partition, range);
-  backlog.set_depth(progress.Lag(range.log_start, range.high_watermark));
+  backlog.set_depth(DepthOf(progress, range));
   // No leader counts while the queue has no consumers.
   backlog.set_expired_count(stored.expired_count + progress.Expired(range.log_start));
   // Retention may have deleted delayed records, and the figures were not read at one moment.

@@ -44,6 +44,7 @@ struct LeaderReports {
   struct Range {
     Offset log_start;
     Offset high_watermark;
+    int32_t trailing_markers = 0;
   };
   std::map<PartitionId, Range> ranges;
   // The partitions whose leader has sent `views`. A group that has none there is not loaded.
