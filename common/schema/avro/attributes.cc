@@ -26,14 +26,11 @@ constexpr std::array<std::string_view, 11> kTypeKeys = {"aliases", "doc",       
                                                         "type",    "values",    "default"};
 
 std::string CustomProperties(const JsonValue& json, std::span<const std::string_view> reserved) {
-  std::string object;
-  for (const JsonValue& member : json.children) {
-    if (std::ranges::find(reserved, member.name) != reserved.end()) continue;
-    object += object.empty() ? '{' : ',';
-    AppendJsonString(member.name, object);
-    object += ':' + PrintJson(member);
+  std::vector<JsonValue> custom;
+  for (const JsonValue& member : json.children()) {
+    if (std::ranges::count(reserved, member.name) == 0) custom.push_back(member);
   }
-  return object.empty() ? "" : object + '}';
+  return custom.empty() ? "" : PrintJson(ObjectOf(custom));
 }
 
 // Java reads a string as a float's default, which is the only way to write NaN or an infinity.
@@ -51,13 +48,13 @@ std::optional<std::string> FloatingDefault(std::string_view text) {
 Checked<std::string> ReadDefault(const JsonValue& value, const Node& type) {
   const bool is_floating = type.kind == Kind::kFloat || type.kind == Kind::kDouble;
   if (!is_floating || !value.is_string()) return PrintJson(value);
-  if (std::optional<std::string> number = FloatingDefault(value.text)) return *number;
-  return Reject("", "the default " + Quoted(value.text) + " is not a number",
+  if (std::optional<std::string> number = FloatingDefault(value.text())) return *number;
+  return Reject("", "the default " + Quoted(value.text()) + " is not a number",
                 R"(write a number, "NaN", "Infinity" or "-Infinity")");
 }
 
 Checked<std::string_view> ReadOrder(const JsonValue& order) {
-  std::string word = order.is_string() ? order.text : "";
+  std::string word(order.is_string() ? order.text() : "");
   for (char& c : word) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   if (word == "ascending") return "";
   if (word == "descending") return "descending";
@@ -69,9 +66,7 @@ Checked<std::string_view> ReadOrder(const JsonValue& order) {
 // 4.0 counts as 4, as it does in the normalized text.
 std::optional<int32_t> WholeNumber(const JsonValue* value) {
   if (value == nullptr || !value->is_number()) return std::nullopt;
-  JsonValue number = *value;
-  DropZeroFractions(number);
-  return ParseNumber<int32_t>(number.text);
+  return ParseNumber<int32_t>(NormalNumberText(*value));
 }
 
 void ReadDecimal(const JsonValue& json, Node& node) {
@@ -118,12 +113,12 @@ Checked<void> ReadSymbols(const JsonValue& json, Node& node) {
   if (symbols == nullptr || !symbols->is_array()) {
     return Reject("", R"(an enum needs "symbols", an array of strings)");
   }
-  node.fields.reserve(symbols->children.size());
-  for (const JsonValue& symbol : symbols->children) {
+  node.fields.reserve(symbols->children().size());
+  for (const JsonValue& symbol : symbols->children()) {
     if (!symbol.is_string())
       return Reject("", "a symbol must be a string, not " + Describe(symbol));
-    if (auto valid = CheckName(symbol.text); !valid) return valid;
-    node.fields.push_back({.name = symbol.text});
+    if (auto valid = CheckName(symbol.text()); !valid) return valid;
+    node.fields.push_back({.name = std::string(symbol.text())});
   }
   if (auto indexed = IndexFields(node); !indexed) return indexed;
   const std::optional<std::string_view> fallback = json.FindString("default");
@@ -137,7 +132,7 @@ Checked<void> ReadSymbols(const JsonValue& json, Node& node) {
 
 Checked<void> ReadSize(const JsonValue& json, Node& node) {
   const JsonValue* size = json.Find("size");
-  node.size = size && size->is_number() ? ParseNumber<int32_t>(size->text).value_or(-1) : -1;
+  node.size = size && size->is_number() ? ParseNumber<int32_t>(size->text()).value_or(-1) : -1;
   if (node.size >= 0) return {};
   return Reject("", R"(a fixed needs a "size", an integer from 0 to 2147483647)");
 }
@@ -146,10 +141,10 @@ Checked<std::vector<std::string>> ReadAliases(const JsonValue& json) {
   std::vector<std::string> names;
   const JsonValue* aliases = json.Find("aliases");
   if (aliases == nullptr) return names;
-  if (!aliases->is_array() || !std::ranges::all_of(aliases->children, &JsonValue::is_string)) {
+  if (!aliases->is_array() || !std::ranges::all_of(aliases->children(), &JsonValue::is_string)) {
     return Reject("", R"("aliases" must be an array of strings)");
   }
-  for (const JsonValue& alias : aliases->children) names.push_back(alias.text);
+  for (const JsonValue& alias : aliases->children()) names.emplace_back(alias.text());
   return names;
 }
 

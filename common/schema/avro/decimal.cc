@@ -70,15 +70,6 @@ class Magnitude {
   int size_ = 0;
 };
 
-// It saturates far above the length of any text, so sums of exponents cannot overflow.
-int64_t ParseExponent(std::string_view text) {
-  int64_t value = 0;
-  for (const char c : text) {
-    if (c != '+' && c != '-') value = std::min(value * 10 + (c - '0'), int64_t{1} << 48);
-  }
-  return text.starts_with('-') ? -value : value;
-}
-
 }  // namespace
 
 bool FitsPrecision(std::string_view unscaled, int precision) {
@@ -94,38 +85,10 @@ void AppendDecimal(std::string_view unscaled, int scale, std::string& out) {
   if (scale > 0) out.insert(out.size() - scale, 1, '.');
 }
 
-ExactNumber ExactNumber::Parse(std::string_view number) {
-  const size_t e = number.find_first_of("eE");
-  ExactNumber exact{.is_negative = number.starts_with('-')};
-  if (e != number.npos) exact.exponent = ParseExponent(number.substr(e + 1));
-  bool is_in_fraction = false;
-  for (const char c : number.substr(0, e).substr(exact.is_negative ? 1 : 0)) {
-    if (is_in_fraction) --exact.exponent;
-    if (c == '.') {
-      is_in_fraction = true;
-    } else if (c != '0' || !exact.digits.empty()) {
-      exact.digits.push_back(c);
-    }
-  }
-  for (; exact.digits.ends_with('0'); ++exact.exponent) exact.digits.pop_back();
-  return exact.digits.empty() ? ExactNumber{} : exact;
-}
-
-int64_t ExactNumber::integer_digits() const {
-  return std::max<int64_t>(0, std::ssize(digits) + exponent);
-}
-
-int64_t ExactNumber::fraction_digits() const { return std::max<int64_t>(0, -exponent); }
-
-std::string ExactNumber::UnscaledText(int scale) const {
-  if (digits.empty()) return "0";
-  return (is_negative ? "-" : "") + digits + std::string(exponent + scale, '0');
-}
-
-std::string ExactNumber::UnscaledBytes(int scale) const {
-  const std::string text = UnscaledText(scale);
-  std::string bytes(BytesForDigits(text.size()) + 1, '\0');
-  for (const char digit : std::string_view(text).substr(is_negative ? 1 : 0)) {
+std::string UnscaledBytes(std::string_view integer) {
+  const bool is_negative = integer.starts_with('-');
+  std::string bytes(BytesForDigits(integer.size()) + 1, '\0');
+  for (const char digit : integer.substr(is_negative ? 1 : 0)) {
     // A negative carry borrows, which yields the two's complement directly.
     int carry = is_negative ? '0' - digit : digit - '0';
     for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, carry >>= 8) {

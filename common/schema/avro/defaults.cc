@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/schema/avro/java_json.h"
 #include "common/schema/avro/json_scalars.h"
-#include "common/schema/avro/json_value.h"
 #include "common/schema/avro/limits.h"
 
 namespace weir::schema::avro {
@@ -52,13 +52,14 @@ class DefaultChecker {
   // The length is tested first, because a step must not read a number with a million digits.
   template <class T>
   static bool IsInteger(const JsonValue& value) {
-    return value.is_number() && value.text.size() <= 20 && ParseNumber<T>(value.text).has_value();
+    return value.is_number() && value.text().size() <= 20 &&
+           ParseNumber<T>(value.text()).has_value();
   }
 
   // A missing field takes its own default, which is checked by itself. Other members are ignored.
   bool FitsRecord(const JsonValue& object, const Node& record) {
     size_t required = 0;
-    for (const JsonValue& member : object.children) {
+    for (const JsonValue& member : object.children()) {
       if (!Spend()) return false;
       const Field* field = record.FindField(member.name);
       if (field == nullptr) continue;
@@ -69,7 +70,7 @@ class DefaultChecker {
   }
 
   bool AllChildrenFit(const JsonValue& value, const Node& type) {
-    for (const JsonValue& child : value.children) {
+    for (const JsonValue& child : value.children()) {
       if (!Fits(child, type)) return false;
     }
     return true;
@@ -91,12 +92,12 @@ class DefaultChecker {
 // Java accepts these words for a field itself, but not within a union or another value.
 bool IsNonFiniteDefault(const JsonValue& value, const Node& type) {
   const bool is_floating = type.kind == Kind::kFloat || type.kind == Kind::kDouble;
-  return is_floating && value.is_string() && NonFiniteValue(value.text).has_value();
+  return is_floating && value.is_string() && NonFiniteValue(value.text()).has_value();
 }
 
 std::string CureForDefault(const JsonValue& value, const Node& type) {
   if (value.is_null()) return "to allow null, make the type a union with \"null\"";
-  if (value.is_string() && value.text == "null") return "write null without quotes";
+  if (value.is_string() && value.text() == "null") return "write null without quotes";
   if (type.kind == Kind::kRecord) return "give a valid value for each field that has no default";
   if (type.is_decimal()) return "write a decimal's bytes as a string, such as \"\\u0000\" for zero";
   return "write a value of that type, or remove the default";
@@ -109,7 +110,7 @@ Checked<void> CheckDefaults(const TypeGraph& graph) {
   for (const Node* record : graph.definitions) {
     for (const Field& field : record->fields) {
       if (!field.has_default()) continue;
-      const JsonValue value = ParsePrintedJson(field.default_value);
+      const auto [arena, value] = ParsePrintedJson(field.default_value);
       if (IsNonFiniteDefault(value, *field.type) || checker.Fits(value, *field.type)) continue;
       const std::string path = JoinPath(*record, {"." + Excerpt(field.name, kExcerptBytes)});
       if (checker.is_exhausted()) {

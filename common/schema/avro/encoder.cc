@@ -11,7 +11,7 @@
 
 #include "common/codec/varint.h"
 #include "common/schema/avro/decoder.h"
-#include "common/schema/avro/json_value.h"
+#include "common/schema/avro/java_json.h"
 #include "common/schema/avro/limits.h"
 #include "common/schema/avro/scalar_encoding.h"
 #include "common/schema/limits.h"
@@ -38,8 +38,8 @@ struct Choice {
 
 // Avro's JSON encoding names a branch by its full name. A simple name is accepted too.
 std::optional<size_t> FindWrappedBranch(const JsonValue& value, const Node& type) {
-  if (!value.is_object() || value.children.size() != 1) return std::nullopt;
-  const std::string& name = value.children[0].name;
+  if (!value.is_object() || value.children().size() != 1) return std::nullopt;
+  const std::string_view name = value.children()[0].name;
   std::optional<size_t> by_simple_name;
   for (size_t i = 0; i < type.branches.size(); ++i) {
     const std::string_view full_name = BranchName(*type.branches[i]);
@@ -61,7 +61,7 @@ std::vector<Choice> ListChoices(const JsonValue& value, const Node& type, Spelli
 
   std::vector<Choice> choices;
   for (const Choice& choice : plain) choices.push_back({choice.branch, &value, Spelling::kExact});
-  if (wrapped) choices.push_back({*wrapped, &value.children[0], spelling});
+  if (wrapped) choices.push_back({*wrapped, &value.children()[0], spelling});
   const auto is_float = [&](const Choice& c) {
     return type.branches[c.branch]->kind == Kind::kFloat;
   };
@@ -102,7 +102,7 @@ class Encoder {
   };
 
   bool Write(const JsonValue& value, const Node& type, Spelling spelling) {
-    if (!Spend(1 + (value.text.size() + value.name.size()) / kBytesPerStep)) return false;
+    if (!Spend(1 + (value.size + value.name.size()) / kBytesPerStep)) return false;
     if (type.kind == Kind::kUnion) return WriteUnion(value, type, spelling);
     if (!HasShapeOf(value, type)) return Fail(Misfit::kWrongType, value, type);
     if (!value.is_object() && !value.is_array()) return WriteScalar(value, type, spelling);
@@ -124,12 +124,12 @@ class Encoder {
 
   bool WriteCollection(const JsonValue& value, const Node& type, Spelling spelling) {
     const bool is_map = type.kind == Kind::kMap;
-    if (!value.children.empty()) codec::AppendVarlong(std::ssize(value.children), &out_);
-    for (const JsonValue& child : value.children) {
+    if (!value.children().empty()) codec::AppendVarlong(std::ssize(value.children()), &out_);
+    for (const JsonValue& child : value.children()) {
       if (is_map) AppendWithLength(child.name, out_);
       if (Write(child, *type.element, spelling)) continue;
       is_map ? failure_.path.AddKey(child.name)
-             : failure_.path.AddIndex(&child - value.children.data());
+             : failure_.path.AddIndex(&child - value.children().data());
       ++failure_.progress;
       return false;
     }
@@ -138,14 +138,14 @@ class Encoder {
   }
 
   bool WriteRecord(const JsonValue& object, const Node& record, Spelling spelling) {
-    if (!Spend(record.fields.size() + object.children.size())) return false;
+    if (!Spend(record.fields.size() + object.children().size())) return false;
     std::vector<const JsonValue*> members(record.fields.size());
     if (!MatchMembers(object, record, spelling, members)) return false;
     for (size_t i = 0; i < members.size(); ++i) {
       const Field& field = record.fields[i];
       if (members[i] ? Write(*members[i], *field.type, spelling) : WriteDefault(field)) continue;
       failure_.path.AddField(field.name);
-      failure_.progress += object.children.size() + 1;
+      failure_.progress += object.children().size() + 1;
       return false;
     }
     return true;
@@ -156,7 +156,7 @@ class Encoder {
                     std::vector<const JsonValue*>& members) {
     size_t matches = 0;
     const JsonValue* unknown = nullptr;
-    for (const JsonValue& member : object.children) {
+    for (const JsonValue& member : object.children()) {
       const Field* field = record.FindField(member.name);
       if (field == nullptr) {
         if (unknown == nullptr && spelling != Spelling::kDefault) unknown = &member;
@@ -182,11 +182,11 @@ class Encoder {
   bool WriteDefault(const Field& field) {
     const auto [entry, is_new] = defaults_.try_emplace(&field);
     if (is_new) {
-      entry->second = ParsePrintedJson(field.default_value);
+      entry->second = ParsePrintedJson(field.default_value, /*keeps_order=*/true);
       // A default counts as if the JSON had spelled it once.
       steps_max_ += field.default_value.size() + field.name.size();
     }
-    if (Write(entry->second, *field.type, Spelling::kDefault)) return true;
+    if (Write(entry->second.root, *field.type, Spelling::kDefault)) return true;
     failure_.is_in_default = true;
     return false;
   }
@@ -196,7 +196,7 @@ class Encoder {
     const std::vector<Choice> choices = ListChoices(value, type, spelling);
     if (choices.empty()) return Fail(Misfit::kWrongType, value, type);
     if (choices.size() == 1) return WriteChoice(choices[0], type);
-    if (value.children.empty()) return WriteChoice(choices[Choose(choices, type)], type);
+    if (value.children().empty()) return WriteChoice(choices[Choose(choices, type)], type);
     // Without this memory, each union would try its choices again for each choice around it.
     const auto [chosen, is_new] = chosen_.try_emplace({&value, &type, spelling});
     if (is_new && Spend(kStepsPerRememberedChoice)) chosen->second = Choose(choices, type);
@@ -254,7 +254,7 @@ class Encoder {
   size_t steps_max_;
   size_t steps_ = 0;
   int depth_ = 0;
-  std::map<const Field*, JsonValue> defaults_;
+  std::map<const Field*, JsonDocument> defaults_;
   std::map<std::tuple<const JsonValue*, const Node*, Spelling>, size_t> chosen_;
   Failure failure_;
   std::optional<Problem> limit_;
@@ -269,9 +269,9 @@ void DropLength(std::string& payload) {
 }  // namespace
 
 Checked<std::string> EncodePayload(const Node& root, std::string_view json) {
-  const Checked<JsonValue> value = ParseDatumJson(json);
+  const Checked<JsonDocument> value = ParseDatumJson(json);
   if (!value) return std::unexpected(value.error());
-  Checked<std::string> payload = Encoder(json.size()).Run(*value, root);
+  Checked<std::string> payload = Encoder(json.size()).Run(value->root, root);
   if (!payload) return payload;
   if (root.kind == Kind::kBytes) DropLength(*payload);
   // A payload with very many nulls is too short for the number of its values.

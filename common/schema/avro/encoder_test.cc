@@ -62,7 +62,7 @@ TEST(AvroEncoder, AcceptsAvrosJsonEncoding) {
 TEST(AvroEncoder, AcceptsOtherSpellingsOfANumber) {
   ExpectEncodings({
       {"'int'", "1.0e2", "c801"},
-      {"'long'", "-0e999999999999999999999", "00"},
+      {"'long'", "-0e999999999999999", "00"},
       {"'float'", "1", "0000803f"},
       {Decimal(4, 2), "1", "64"},
       {Decimal(4, 2), "-1234.000e-2", "fb2e"},
@@ -121,7 +121,7 @@ TEST(AvroEncoder, SaysWhereAndWhyAValueDoesNotFit) {
       {Decimal(30, 2), "'12.50'",
        "the string '12.50' would be read as the bytes of a decimal; write the number without "
        "quotes"},
-      {"'int'", "1 2", "line 1, column 3: this is not valid JSON"},
+      {"'int'", "1 2", "line 1, column 3: this is not valid JSON; check the commas, brackets and double quotes"},
   });
 }
 

@@ -9,7 +9,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/schema/avro/attributes.h"
-#include "common/schema/avro/json_value.h"
+#include "common/schema/avro/java_json.h"
 #include "common/schema/avro/limits.h"
 #include "common/schema/avro/names.h"
 #include "common/schema/avro/printer.h"
@@ -36,11 +36,11 @@ std::optional<Kind> ComplexKind(const JsonValue& json) {
 class Parser {
  public:
   Checked<TypeGraph> Parse(std::string_view text, const References& references) {
-    const Checked<JsonValue> json = ParseSchemaJson(text);
+    const Checked<JsonDocument> json = ParseSchemaJson(text);
     if (!json) return std::unexpected(json.error());
     graph_.references = references;
     if (!Import(references)) return std::unexpected(problem_);
-    graph_.root = ParseType(*json, "");
+    graph_.root = ParseType(json->root, "");
     if (!graph_.root || !CheckAllAreDefined() || !CheckRepetitions()) {
       return std::unexpected(problem_);
     }
@@ -86,12 +86,12 @@ class Parser {
 
   // A primitive or a name, by itself or as the "type" of an object.
   const Node* ParseSimpleType(const JsonValue& json, std::string_view space) {
-    if (json.is_string()) return Resolve(json.text, space);
+    if (json.is_string()) return Resolve(json.text(), space);
     const std::optional<std::string_view> type = json.FindString("type");
     if (!type) return RejectType(json);
     const Node* primitive = FindPrimitive(*type);
     if (primitive == nullptr) return Resolve(*type, space);
-    if (json.children.size() == 1) return primitive;
+    if (json.children().size() == 1) return primitive;
     Node& node = AddNode(primitive->kind);
     ReadProperties(json, node);
     return &node;
@@ -127,7 +127,7 @@ class Parser {
   const Node* ParseUnion(const JsonValue& json, std::string_view space) {
     Node& node = AddNode(Kind::kUnion);
     std::set<std::string_view> names;
-    for (const JsonValue& child : json.children) {
+    for (const JsonValue& child : json.children()) {
       const Node* branch = ParseType(child, space);
       if (!branch || !CheckBranch(*branch, names)) return nullptr;
       node.branches.push_back(branch);
@@ -186,8 +186,8 @@ class Parser {
   bool ParseFields(const JsonValue& json, Node& record) {
     const JsonValue* fields = json.Find("fields");
     if (!fields || !fields->is_array()) return Fail(R"(a record needs "fields", an array)");
-    record.fields.reserve(fields->children.size());
-    for (const JsonValue& field : fields->children) {
+    record.fields.reserve(fields->children().size());
+    for (const JsonValue& field : fields->children()) {
       if (!ParseField(field, NamespaceOf(record.full_name), record.fields.emplace_back())) {
         return false;
       }

@@ -203,7 +203,7 @@ TEST(AvroParser, BoundsNesting) {
     return Repeated("{'type':'array','items':", depth) + "'int'" + Repeated("}", depth);
   };
   EXPECT_EQ(Parsed(nested(200))->Text(), Json(nested(200)));
-  EXPECT_TRUE(Refusal(nested(201)).ends_with("JSON may be nested at most 200 levels deep"));
+  EXPECT_TRUE(Refusal(nested(201)).ends_with("JSON may have at most 200 levels of nesting"));
 
   std::string chain = "[";
   for (int i = 0; i < 1'000; ++i) {
@@ -211,8 +211,7 @@ TEST(AvroParser, BoundsNesting) {
     chain += Record("R" + std::to_string(i), "{'name':'f','type':'" + next + "'}") + ",";
   }
   EXPECT_EQ(Refusal(chain + Record("R1000", "") + "]"),
-            "over limit: with each type defined where it is first used, JSON may be nested at "
-            "most 200 levels deep");
+            "over limit: with each type defined where it is first used, JSON may have at most 200 levels of nesting");
 }
 
 TEST(AvroParser, BoundsNames) {

@@ -9,8 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "common/schema/avro/java_json.h"
 #include "common/schema/avro/json_scalars.h"
-#include "common/schema/avro/json_value.h"
+#include "common/schema/json/document/printer.h"
 #include "common/schema/limits.h"
 
 namespace weir::schema::avro {
@@ -35,12 +36,22 @@ bool MayHold(const Node& branch, const JsonValue& value) {
 // 1 and 1.0 are the same default, unless they may choose different branches of a union.
 class DefaultNormalizer {
  public:
-  void Normalize(JsonValue& value, const Node& declared) {
-    if (!value.is_number() && value.children.empty()) return;
+  std::string Print(const JsonValue& value, const Node& declared) {
+    normalized_.clear();
+    Normalize(value, declared);
+    const auto spell = [this](const JsonValue& number) {
+      return normalized_.contains(&number) ? NormalNumberText(number) : JacksonNumberText(number);
+    };
+    return json::Print(value, {.is_sorted = true, .spell = spell});
+  }
+
+ private:
+  void Normalize(const JsonValue& value, const Node& declared) {
+    if (!value.is_number() && value.children().empty()) return;
     const Node* type = declared.kind == Kind::kUnion ? SoleBranchFor(value, declared) : &declared;
     if (type == nullptr) return;
-    if (value.is_number()) return DropZeroFractions(value);
-    for (JsonValue& child : value.children) {
+    if (value.is_number()) normalized_.insert(&value);
+    for (const JsonValue& child : value.children()) {
       if (type->element != nullptr) {
         Normalize(child, *type->element);
       } else if (const Field* field = type->FindField(child.name); field && field->type) {
@@ -49,9 +60,8 @@ class DefaultNormalizer {
     }
   }
 
- private:
   const Node* SoleBranchFor(const JsonValue& value, const Node& type) {
-    const auto [sole, is_new] = sole_branches_.try_emplace({&type, value.type});
+    const auto [sole, is_new] = sole_branches_.try_emplace({&type, value.kind});
     const auto may_hold = [&](const Node* branch) { return MayHold(*branch, value); };
     if (is_new && std::ranges::count_if(type.branches, may_hold) == 1) {
       sole->second = *std::ranges::find_if(type.branches, may_hold);
@@ -59,8 +69,9 @@ class DefaultNormalizer {
     return sole->second;
   }
 
+  std::set<const JsonValue*> normalized_;
   // A long array of a wide union would take quadratic time without it.
-  std::map<std::pair<const Node*, JsonValue::Type>, const Node*> sole_branches_;
+  std::map<std::pair<const Node*, JsonValue::Kind>, const Node*> sole_branches_;
 };
 
 bool IsKindName(std::string_view name) {
@@ -156,10 +167,7 @@ class Printer {
       out_ += field.default_value;
       return;
     }
-    JsonValue value = ParsePrintedJson(field.default_value);
-    defaults_.Normalize(value, *field.type);
-    SortMembers(value);
-    out_ += PrintJson(value);
+    out_ += defaults_.Print(ParsePrintedJson(field.default_value).root, *field.type);
   }
 
   void Doc(const std::optional<std::string>& doc) {
@@ -183,13 +191,10 @@ class Printer {
   }
 
   static std::string NormalizedProperties(const std::string& properties, bool is_decimal) {
-    JsonValue object = ParsePrintedJson(properties);
-    if (is_decimal && object.Find("scale") == nullptr) {
-      object.children.push_back({JsonValue::Type::kNumber, "scale", "0"});
-    }
-    DropZeroFractions(object);
-    SortMembers(object);
-    return PrintJson(object);
+    // Of two members with one name, the last counts.
+    const std::string whole = is_decimal ? R"({"scale":0,)" + properties.substr(1) : properties;
+    return json::Print(ParsePrintedJson(whole).root,
+                       {.is_sorted = true, .spell = NormalNumberText});
   }
 
   std::string_view NameWithin(std::string_view space, std::string_view full_name) const {

@@ -16,8 +16,8 @@ namespace {
 
 template <class T>
 Misfit EncodeInteger(const JsonValue& value, Spelling spelling, std::string& out) {
-  if (spelling != Spelling::kLenient && !value.is_integer()) return Misfit::kNotWhole;
-  const ExactNumber number = ExactNumber::Parse(value.text);
+  if (spelling != Spelling::kLenient && !value.is_plain_integer()) return Misfit::kNotWhole;
+  const json::Decimal number = value.number();
   if (number.fraction_digits() > 0) return Misfit::kNotWhole;
   if (number.integer_digits() > std::numeric_limits<T>::digits10 + 1) return Misfit::kOutOfRange;
   const std::optional<T> integer = ParseNumber<T>(number.UnscaledText(0));
@@ -28,20 +28,20 @@ Misfit EncodeInteger(const JsonValue& value, Spelling spelling, std::string& out
 
 template <class T>
 Misfit EncodeFloating(const JsonValue& value, Spelling spelling, std::string& out) {
-  const std::optional<T> number =
-      value.is_number() ? ParseNumber<T>(value.text) : static_cast<T>(*NonFiniteValue(value.text));
+  const std::optional<T> number = value.is_number() ? ParseNumber<T>(value.text())
+                                                    : static_cast<T>(*NonFiniteValue(value.text()));
   if (!number) return Misfit::kOutOfRange;
   if (spelling == Spelling::kExact && value.is_number()) {
     std::string printed;
     AppendFloating(*number, printed);
-    if (printed != value.text) return Misfit::kNotExact;
+    if (printed != value.text()) return Misfit::kNotExact;
   }
   out.append(reinterpret_cast<const char*>(&*number), sizeof(T));
   return Misfit::kNone;
 }
 
 Misfit EncodeEnum(const JsonValue& value, const Node& type, std::string& out) {
-  const Field* symbol = type.FindField(value.text);
+  const Field* symbol = type.FindField(value.text());
   if (symbol == nullptr) return Misfit::kUnknownSymbol;
   codec::AppendVarlong(symbol - type.fields.data(), &out);
   return Misfit::kNone;
@@ -50,20 +50,20 @@ Misfit EncodeEnum(const JsonValue& value, const Node& type, std::string& out) {
 Misfit EncodeDecimal(const JsonValue& value, const Node& type, Spelling spelling,
                      std::string& out) {
   if (spelling == Spelling::kDefault) return Misfit::kWrongType;
-  const ExactNumber number = ExactNumber::Parse(value.text);
+  const json::Decimal number = value.number();
   if (number.fraction_digits() > type.scale) return Misfit::kBeyondScale;
   if (number.integer_digits() > type.precision - type.scale) return Misfit::kBeyondPrecision;
-  const std::string unscaled = number.UnscaledBytes(type.scale);
+  const std::string unscaled = UnscaledBytes(number.UnscaledText(type.scale));
   if (spelling == Spelling::kExact) {
     std::string printed;
     AppendDecimal(unscaled, type.scale, printed);
-    if (printed != value.text) return Misfit::kNotExact;
+    if (printed != value.text()) return Misfit::kNotExact;
   }
   if (type.kind == Kind::kBytes) {
     AppendWithLength(unscaled, out);
   } else {
     // The parser has checked that the size holds the precision.
-    out.append(type.size - unscaled.size(), number.is_negative ? '\xFF' : '\0').append(unscaled);
+    out.append(type.size - unscaled.size(), number.sign() < 0 ? '\xFF' : '\0').append(unscaled);
   }
   return Misfit::kNone;
 }
@@ -77,10 +77,10 @@ bool IsJsonNumber(std::string_view text) {
 Misfit EncodeBytes(const JsonValue& value, const Node& type, Spelling spelling, std::string& out) {
   if (type.is_decimal() && spelling == Spelling::kExact) return Misfit::kNotExact;
   // "12.50" is also five bytes in Avro's JSON encoding, which would be a very different number.
-  if (type.is_decimal() && spelling == Spelling::kLenient && IsJsonNumber(value.text)) {
+  if (type.is_decimal() && spelling == Spelling::kLenient && IsJsonNumber(value.text())) {
     return Misfit::kQuotedDecimal;
   }
-  const std::optional<std::string> bytes = BytesOfString(value.text);
+  const std::optional<std::string> bytes = BytesOfString(value.text());
   if (!bytes) return Misfit::kNotBytes;
   if (type.kind == Kind::kFixed && std::ssize(*bytes) != type.size) return Misfit::kWrongSize;
   if (type.is_decimal() && !FitsPrecision(*bytes, type.precision)) return Misfit::kBeyondPrecision;
@@ -144,7 +144,7 @@ bool HasShapeOf(const JsonValue& value, const Node& type) {
       return value.is_number();
     case Kind::kFloat:
     case Kind::kDouble:
-      return value.is_number() || (value.is_string() && NonFiniteValue(value.text));
+      return value.is_number() || (value.is_string() && NonFiniteValue(value.text()));
     case Kind::kBytes:
     case Kind::kFixed:
       return value.is_string() || (value.is_number() && type.is_decimal());
@@ -165,7 +165,7 @@ bool HasShapeOf(const JsonValue& value, const Node& type) {
 Misfit EncodeScalar(const JsonValue& value, const Node& type, Spelling spelling, std::string& out) {
   switch (type.kind) {
     case Kind::kBoolean:
-      out.push_back(value.text == "true" ? 1 : 0);
+      out.push_back(value.is_true() ? 1 : 0);
       return Misfit::kNone;
     case Kind::kInt:
       return EncodeInteger<int32_t>(value, spelling, out);
@@ -180,7 +180,7 @@ Misfit EncodeScalar(const JsonValue& value, const Node& type, Spelling spelling,
       return value.is_number() ? EncodeDecimal(value, type, spelling, out)
                                : EncodeBytes(value, type, spelling, out);
     case Kind::kString:
-      AppendWithLength(value.text, out);
+      AppendWithLength(value.text(), out);
       return Misfit::kNone;
     case Kind::kEnum:
       return EncodeEnum(value, type, out);
@@ -200,8 +200,8 @@ Problem ExplainMisfit(Misfit misfit, const JsonValue& value, const Node& type,
       return {"", what + " does not have the size of " + Describe(type),
               "write " + std::to_string(type.size) + " characters, one for each byte"};
     case Misfit::kUnknownSymbol:
-      return {"", type_name + " has no symbol " + Quoted(value.text),
-              SuggestField(value.text, type)};
+      return {"", type_name + " has no symbol " + Quoted(value.text()),
+              SuggestField(value.text(), type)};
     case Misfit::kBeyondScale:
       return {"", what + " does not fit the decimal's scale",
               "write at most " + std::to_string(type.scale) + " digits after the point"};

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/schema/avro/json_value.h"
+#include "common/schema/avro/java_json.h"
 #include "common/schema/avro/node.h"
 #include "common/schema/problem.h"
 

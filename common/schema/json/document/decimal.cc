@@ -97,6 +97,13 @@ std::string Decimal::ToString() const {
   return is_negative_ ? "-" + text : text;
 }
 
+std::string Decimal::UnscaledText(int scale) const {
+  if (digit_count_ == 0) return "0";
+  std::string text(digits_);
+  std::erase(text, '.');
+  return (is_negative_ ? "-" : "") + text + std::string(exponent_ + scale, '0');
+}
+
 uint64_t Decimal::Hash() const {
   const auto scale = static_cast<uint64_t>(exponent_ * 3 + sign());
   return IntegerOfDigits<uint64_t>(digits_) + scale * 0x9E3779B97F4A7C15;

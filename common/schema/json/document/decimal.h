@@ -3,6 +3,7 @@
 // any length differ in their last digit. It borrows its text. Pure.
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstdint>
 #include <string>
@@ -19,6 +20,11 @@ class Decimal {
   bool is_integer() const { return exponent_ >= 0; }
   // From the first to the last digit that is not zero.
   int64_t digit_count() const { return digit_count_; }
+  // How many digits it has before and after the point.
+  int64_t integer_digits() const { return std::max<int64_t>(0, magnitude()); }
+  int64_t fraction_digits() const { return std::max<int64_t>(0, -exponent_); }
+  // The number times ten to the power of `scale`, which is at least fraction_digits.
+  std::string UnscaledText(int scale) const;
 
   // `divisor` is not zero, and has at most kDivisorDigitsMax digits.
   bool IsMultipleOf(const Decimal& divisor) const;

@@ -61,10 +61,10 @@ size_t SortAndDropDuplicates(std::span<Value> members) {
 // Values wait on a stack until their container closes, and then move to the arena side by side.
 class TreeBuilder {
  public:
-  TreeBuilder(std::string_view text, ParseLimits limits, std::pmr::memory_resource& arena,
+  TreeBuilder(std::string_view text, ParseOptions options, std::pmr::memory_resource& arena,
               std::pmr::memory_resource& scratch)
       : text_(text),
-        limits_(limits),
+        options_(options),
         reader_(text),
         arena_(arena),
         waiting_(&scratch),
@@ -76,17 +76,22 @@ class TreeBuilder {
   Checked<Value> Build() {
     for (Token token = reader_.Next(); token != Token::kEnd; token = reader_.Next()) {
       if (token == Token::kError) return SyntaxError(text_, reader_.offset());
+      if (options_.rejects_lone_surrogates && (token == Token::kName || token == Token::kString) &&
+          !IsUtf8(reader_.Text(unescaped_))) {
+        return Reject(PlaceInText(text_, reader_.offset()), "this string is not Unicode",
+                      "save it as UTF-8");
+      }
       if (token == Token::kName) {
         name_ = KeptText();
       } else if (token == Token::kClose) {
-        if (!Close()) return Exceeds("an object", limits_.members_max, "members");
+        if (!Close()) return Exceeds("an object", options_.members_max, "members");
       } else if (token == Token::kNumber && HasLongExponent(reader_.raw())) {
         return Exceeds("an exponent", kExponentDigitsMax, "digits");
       } else {
         Add(token);
-        if (count_ > kValuesMax) return Exceeds("JSON", kValuesMax, "values");
-        if (open_.size() > limits_.depth_max) {
-          return Exceeds("JSON", limits_.depth_max, "levels of nesting");
+        if (count_ > options_.values_max) return Exceeds("JSON", options_.values_max, "values");
+        if (open_.size() > options_.depth_max) {
+          return Exceeds("JSON", options_.depth_max, "levels of nesting");
         }
       }
     }
@@ -119,8 +124,8 @@ class TreeBuilder {
     open_.pop_back();
     Value& container = waiting_[first - 1];
     std::span<Value> children = std::span(waiting_).subspan(first);
-    if (container.is_object()) {
-      if (children.size() > limits_.members_max) return false;
+    if (container.is_object() && !options_.keeps_members) {
+      if (children.size() > options_.members_max) return false;
       children = children.first(SortAndDropDuplicates(children));
     }
     container.data = Kept<Value>(children);
@@ -149,7 +154,7 @@ class TreeBuilder {
   }
 
   const std::string_view text_;
-  const ParseLimits limits_;
+  const ParseOptions options_;
   pattern::JsonReader reader_;
   std::pmr::memory_resource& arena_;
   std::pmr::vector<Value> waiting_;
@@ -182,11 +187,11 @@ std::string WithoutSpace(std::string_view json) {
 
 }  // namespace
 
-Checked<Value> ParseDocument(std::string_view text, ParseLimits limits,
+Checked<Value> ParseDocument(std::string_view text, ParseOptions options,
                              std::pmr::memory_resource& arena, std::pmr::memory_resource& scratch) {
   text = pattern::WithoutByteOrderMark(text);
   if (auto checked = CheckSizeAndEncoding(text); !checked) return std::unexpected(checked.error());
-  return TreeBuilder(text, limits, arena, scratch).Build();
+  return TreeBuilder(text, options, arena, scratch).Build();
 }
 
 Checked<std::string> Compact(std::string_view text) {

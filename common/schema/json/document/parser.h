@@ -13,14 +13,18 @@
 
 namespace weir::schema::json {
 
-struct ParseLimits {
+struct ParseOptions {
   size_t depth_max = 0;
   size_t members_max = kValuesMax;
+  size_t values_max = kValuesMax;
+  // Members keep their order and their repetitions, so Value::Find cannot be used.
+  bool keeps_members = false;
+  bool rejects_lone_surrogates = false;
 };
 
 // The result borrows `text` and `arena`, and nothing of `scratch`. Of two members with one name,
 // the last counts, as in the JSON libraries of Java, Python, Go and JavaScript.
-Checked<Value> ParseDocument(std::string_view text, ParseLimits limits,
+Checked<Value> ParseDocument(std::string_view text, ParseOptions options,
                              std::pmr::memory_resource& arena, std::pmr::memory_resource& scratch);
 
 // Removes the white space between tokens, and changes nothing else. Any depth is allowed.

@@ -29,8 +29,7 @@ void AppendEscapedText(std::string_view text, std::string& out) {
 
 class Printer {
  public:
-  // Without `string_sets`, it does not normalize.
-  explicit Printer(const std::set<const Value*>* string_sets) : string_sets_(string_sets) {}
+  explicit Printer(const PrintStyle& style) : style_(style) {}
 
   std::string Print(const Value& value) && {
     Append(value);
@@ -59,8 +58,8 @@ class Printer {
       AppendString(value.text());
     } else if (!value.is_number()) {
       out_ += !value.is_boolean() ? "null" : value.is_true() ? "true" : "false";
-    } else if (string_sets_ != nullptr) {
-      out_ += value.number().ToString();
+    } else if (style_.spell) {
+      out_ += style_.spell(value);
     } else {
       out_ += value.text();
     }
@@ -75,16 +74,16 @@ class Printer {
   std::vector<const Value*> ChildrenInOrder(const Value& container) const {
     std::vector<const Value*> children;
     for (const Value& child : container.children()) children.push_back(&child);
-    if (string_sets_ == nullptr) {
+    if (!style_.is_sorted) {
       std::ranges::sort(children, {}, [](const Value* child) { return child->position; });
-    } else if (string_sets_->contains(&container)) {
+    } else if (style_.string_sets != nullptr && style_.string_sets->contains(&container)) {
       std::ranges::sort(children, {}, &Value::text);
       children.erase(std::ranges::unique(children, {}, &Value::text).begin(), children.end());
     }
     return children;
   }
 
-  const std::set<const Value*>* const string_sets_;
+  const PrintStyle& style_;
   std::string out_;
 };
 
@@ -130,10 +129,13 @@ bool IsWordCharacter(char c) {
 
 }  // namespace
 
-std::string Print(const Value& value) { return Printer(nullptr).Print(value); }
+std::string Print(const Value& value, const PrintStyle& style) {
+  return Printer(style).Print(value);
+}
 
 std::string PrintNormalized(const Value& value, const std::set<const Value*>& string_sets) {
-  return Printer(&string_sets).Print(value);
+  const auto spell = [](const Value& number) { return number.number().ToString(); };
+  return Print(value, {.is_sorted = true, .spell = spell, .string_sets = &string_sets});
 }
 
 std::string Shown(const Value& value) {

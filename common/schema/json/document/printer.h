@@ -2,6 +2,7 @@
 // Prints values as compact JSON in valid UTF-8, and names their places for messages. Pure.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -10,8 +11,16 @@
 
 namespace weir::schema::json {
 
-// Members keep their order and numbers their spelling. Strings have only the escapes they need.
-std::string Print(const Value& value);
+struct PrintStyle {
+  // Members are printed in the order of the tree, and not as they were written.
+  bool is_sorted = false;
+  std::function<std::string(const Value& number)> spell = nullptr;
+  const std::set<const Value*>* string_sets = nullptr;
+};
+
+// By default, members keep their order and numbers their spelling. Strings have only the escapes
+// they need.
+std::string Print(const Value& value, const PrintStyle& style = {});
 // Members are sorted, and equal numbers are spelled alike. `string_sets` are arrays of strings
 // within `value`, which are sorted and lose their duplicates.
 std::string PrintNormalized(const Value& value, const std::set<const Value*>& string_sets);

@@ -30,6 +30,11 @@ const Value* Value::Find(std::string_view member_name) const {
   return found != members.end() && found->name == member_name ? &*found : nullptr;
 }
 
+std::optional<std::string_view> Value::FindString(std::string_view member_name) const {
+  const Value* found = Find(member_name);
+  return found != nullptr && found->is_string() ? std::optional(found->text()) : std::nullopt;
+}
+
 bool AreEqual(const Value& a, const Value& b, StepBudget& budget) {
   budget.SpendOnBytes(OwnBytes(a) + OwnBytes(b));
   if (a.kind != b.kind) return false;

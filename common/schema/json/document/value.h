@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -19,6 +20,7 @@ struct Value {
     return {.data = text.data(), .size = static_cast<uint32_t>(text.size()), .kind = Kind::kString};
   }
 
+  bool is_null() const { return kind == Kind::kNull; }
   bool is_boolean() const { return kind == Kind::kFalse || kind == Kind::kTrue; }
   bool is_true() const { return kind == Kind::kTrue; }
   bool is_number() const { return kind == Kind::kNumber; }
@@ -26,6 +28,10 @@ struct Value {
   bool is_array() const { return kind == Kind::kArray; }
   bool is_object() const { return kind == Kind::kObject; }
   bool is_container() const { return is_array() || is_object(); }
+  // Whether it is a number that is written without a fraction or an exponent.
+  bool is_plain_integer() const {
+    return is_number() && text().find_first_of(".eE") == std::string_view::npos;
+  }
 
   // Of a string, without its escapes, or of a number.
   std::string_view text() const { return {static_cast<const char*>(data), size}; }
@@ -37,6 +43,7 @@ struct Value {
   }
   // Null if this is not an object, or lacks the member.
   const Value* Find(std::string_view member_name) const;
+  std::optional<std::string_view> FindString(std::string_view member_name) const;
 
   // Of a member of an object.
   std::string_view name = {};

@@ -83,7 +83,7 @@ bool Validator::CheckType(const Node& node, const Value& value) {
   } else {
     budget_.SpendOnBytes(value.size);
     is_allowed = node.needs_plain_integers && spelling_ == Spelling::kAsWritten
-                     ? value.text().find_first_of(".eE") == std::string_view::npos
+                     ? value.is_plain_integer()
                      : value.number().is_integer();
   }
   return is_allowed || Fail(Rule::kType, node, value);
