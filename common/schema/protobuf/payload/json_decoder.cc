@@ -7,11 +7,12 @@
 #include <utility>
 
 #include "common/schema/limits.h"
+#include "common/schema/protobuf/payload/field_mask.h"
 #include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/message_view.h"
 #include "common/schema/protobuf/payload/scalar_text.h"
 #include "common/schema/protobuf/payload/validator.h"
-#include "common/schema/protobuf/payload/well_known.h"
+#include "common/schema/time_text.h"
 #include "common/security/sasl/base64.h"
 
 namespace weir::schema::protobuf {

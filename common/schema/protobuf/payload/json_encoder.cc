@@ -9,10 +9,11 @@
 
 #include "common/pattern/json_reader.h"
 #include "common/schema/limits.h"
+#include "common/schema/protobuf/payload/field_mask.h"
 #include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/scalar_text.h"
 #include "common/schema/protobuf/payload/validator.h"
-#include "common/schema/protobuf/payload/well_known.h"
+#include "common/schema/time_text.h"
 #include "common/text/nearest.h"
 
 namespace weir::schema::protobuf {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The strings that stand for a Timestamp, a Duration and a FieldMask in proto3 JSON. Each function
-// returns nothing for a value that has no such string, or a string that has no such value. Pure.
+// Timestamps and durations as the strings of proto3 JSON. Each function returns nothing for a value
+// that has no such string, or a string that has no such value. Pure.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace weir::schema::protobuf {
+namespace weir::schema {
 
 struct SecondsAndNanos {
   int64_t seconds = 0;
@@ -23,8 +23,4 @@ std::optional<SecondsAndNanos> ParseTimestamp(std::string_view text);
 std::optional<std::string> FormatDuration(SecondsAndNanos time);
 std::optional<SecondsAndNanos> ParseDuration(std::string_view text);
 
-// One path of a FieldMask, from snake_case to lowerCamelCase and back.
-std::optional<std::string> FormatMaskPath(std::string_view path);
-std::optional<std::string> ParseMaskPath(std::string_view text);
-
-}  // namespace weir::schema::protobuf
+}  // namespace weir::schema

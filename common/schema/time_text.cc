@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/schema/protobuf/payload/well_known.h"
+#include "common/schema/time_text.h"
 
 #include <chrono>
 #include <cstdlib>
 
-namespace weir::schema::protobuf {
+namespace weir::schema {
 namespace {
 
 constexpr int64_t kTimestampSecondsMin = -62'135'596'800;
@@ -87,11 +87,6 @@ class TimeScanner {
   bool has_failed_ = false;
 };
 
-bool IsLowerCase(char letter) { return IsBetween(letter, 'a', 'z'); }
-bool IsPlainInPath(char letter) {
-  return IsLowerCase(letter) || IsBetween(letter, '0', '9') || letter == '.';
-}
-
 }  // namespace
 
 std::optional<std::string> FormatTimestamp(SecondsAndNanos time) {
@@ -142,32 +137,4 @@ std::optional<SecondsAndNanos> ParseDuration(std::string_view text) {
   return scanner.is_whole_match() ? std::optional(time) : std::nullopt;
 }
 
-std::optional<std::string> FormatMaskPath(std::string_view path) {
-  std::string text;
-  for (size_t at = 0; at < path.size(); ++at) {
-    if (IsPlainInPath(path[at])) {
-      text += path[at];
-    } else if (path[at] == '_' && at + 1 < path.size() && IsLowerCase(path[at + 1])) {
-      text += static_cast<char>(path[++at] - 'a' + 'A');
-    } else {
-      return std::nullopt;
-    }
-  }
-  return text.empty() ? std::nullopt : std::optional(text);
-}
-
-std::optional<std::string> ParseMaskPath(std::string_view text) {
-  std::string path;
-  for (const char letter : text) {
-    if (IsPlainInPath(letter) || letter == '_') {
-      path += letter;
-    } else if (IsBetween(letter, 'A', 'Z')) {
-      path += {'_', static_cast<char>(letter - 'A' + 'a')};
-    } else {
-      return std::nullopt;
-    }
-  }
-  return path.empty() ? std::nullopt : std::optional(path);
-}
-
-}  // namespace weir::schema::protobuf
+}  // namespace weir::schema
