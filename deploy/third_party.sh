@@ -19,7 +19,7 @@ include_directives() {
     ! -regex '.*(_(test|fuzz|bench|fixture)\.(cc|h)|/test_[^/]*)' -exec awk '
       function flush() { if (lines !~ /<(gtest|gmock|benchmark)\//) printf "%s", lines; lines = "" }
       FNR == 1 { flush() }
-      /^# *(include <|if|elif|else|endif)/ { lines = lines $0 "\n" }
+      /^# *(include <|define PCRE2_|if|elif|else|endif)/ { lines = lines $0 "\n" }
       END { flush() }' {} +)
 }
 

@@ -17,6 +17,8 @@ struct Problem {
   std::string cure = {};
   // The input may be valid, but it exceeds one of limits.h, which `reason` names.
   bool is_over_limit = false;
+  // The payload may be valid, but its schema does not let Weir decide that, or what it means.
+  bool is_undecidable = false;
 
   std::string ToString() const {
     return (path.empty() ? "" : path + ": ") + reason + (cure.empty() ? "" : "; " + cure);

@@ -53,6 +53,8 @@ class Schema {
   // What a new schema must satisfy besides being parsed. Other registries hold schemas that do not,
   // and those must still be imported, looked up and used.
   virtual Checked<void> CheckAsNew() const { return {}; }
+  // Why Validate cannot decide for some payloads. Empty if it can for all.
+  virtual std::string ValidationGap() const { return {}; }
   // Why this schema cannot read what `writer` wrote, which has the same format. Empty if it can.
   virtual std::vector<Problem> Incompatibilities(const Schema& writer,
                                                  CompatibilityOptions options) const = 0;

@@ -39,6 +39,16 @@ class JsonSchema final : public Schema {
     return std::string(compiled_->root().title);
   }
 
+  std::string ValidationGap() const override {
+    for (const json::CompiledSchema* each : compiled_->WithReferences()) {
+      for (const auto& [source, regex] : each->patterns) {
+        if (regex.obstacle().empty()) continue;
+        return "the pattern " + json::Shown(source) + " cannot be applied: " + regex.obstacle();
+      }
+    }
+    return {};
+  }
+
   std::vector<Problem> Incompatibilities(const Schema& writer,
                                          CompatibilityOptions options) const override {
     return json::FindIncompatibilities(*compiled_, *CompiledOf(writer), options);
@@ -57,7 +67,8 @@ class JsonSchema final : public Schema {
   Checked<Encoded> Encode(std::string_view text, std::string_view) const override {
     Checked<std::string> payload = json::Compact(text);
     if (!payload) return std::unexpected(payload.error());
-    if (auto valid = Validate(*payload, {}); !valid) return std::unexpected(valid.error());
+    if (auto valid = Validate(*payload, {}); !valid && !valid.error().is_undecidable)
+      return std::unexpected(valid.error());
     return Encoded{.payload = std::move(*payload)};
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // JSON Schema in drafts 4, 6, 7, 2019-09 and 2020-12. A schema without $schema is draft 7. Numbers
-// compare exactly, `format` is an annotation, and patterns run on RE2. Pure.
+// compare exactly, `format` is an annotation, and patterns are ECMA-262's. Pure.
 #pragma once
 
 #include <span>

@@ -156,10 +156,12 @@ TEST(JsonSchema, NamesTheLimitThatASchemaExceeds) {
 
 TEST(JsonSchema, CountsAndBoundsTheMemoryOfPatterns) {
   const size_t one = Parsed("{'pattern':'^a+$'}")->memory_bytes();
-  EXPECT_GT(one, Parsed("{'format':'^a+$'}")->memory_bytes() + (32 << 10));
+  EXPECT_GT(one, Parsed("{'format':'^a+$'}")->memory_bytes() + 256);
+  EXPECT_LT(Parsed("{'pattern':'^.{1,2048}$'}")->memory_bytes(), one + 1024);
   EXPECT_LT(Parsed("{'pattern':'^a+$','not':{'pattern':'^a+$'}}")->memory_bytes(), one + 4096);
   std::string patterns = "'a':{}";
-  for (int index = 0; index < 2000; ++index) patterns += ",'" + std::to_string(index) + "':{}";
+  for (int index = 0; index < 4000; ++index)
+    patterns += ",'(ab){999}" + std::to_string(index) + "':{}";
   EXPECT_THAT(Parsing("{'patternProperties':{" + patterns + "}}"), HasSubstr("at most 64 MiB"));
 }
 

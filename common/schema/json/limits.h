@@ -18,13 +18,14 @@ inline constexpr int64_t kResolutionStepsMax = 2'000'000;
 // Of subschemas that are being applied within each other. It bounds the stack.
 inline constexpr int kEvaluationDepthMax = 512;
 
-// A pattern beyond one of these three registers, but cannot be applied.
+// A pattern beyond this registers, but cannot be applied.
 inline constexpr size_t kPatternBytesMax = 32 << 10;
-// Of the characters and classes in a pattern, with its repetitions written out.
+// RE2 gets no pattern beyond the next two. This one counts characters and classes, with its
+// repetitions written out.
 inline constexpr int64_t kPatternWidthMax = 10'000;
 // RE2 keeps kilobytes for each \p{...}, which its own memory limit does not count.
 inline constexpr size_t kPatternPropertiesMax = 100;
-// Of all patterns of one schema. A short one counts for 36 KiB.
+// Of all patterns of one schema.
 inline constexpr size_t kPatternMemoryBytesMax = 64 << 20;
 
 class StepBudget {
@@ -38,6 +39,7 @@ class StepBudget {
   }
   // For reading a text once.
   bool SpendOnBytes(size_t bytes) { return Spend(1 + bytes / 16); }
+  int64_t left() const { return left_; }
   bool is_exhausted() const { return left_ < 0; }
 
  private:

@@ -102,16 +102,34 @@ TEST(JsonValidation, ReadsPatternsAsEcmaScriptDoes) {
   }
 }
 
-TEST(JsonValidation, IsOverTheLimitOnlyIfItNeedsAnUnsupportedPattern) {
-  EXPECT_EQ(Validated("{'not':{'pattern':'^(?!x)'}}", "'a'"),
-            "LIMIT $: the pattern '^(?!x)' cannot be applied, because RE2 does not support "
-            "lookaround; rewrite the pattern");
-  for (const char* pattern : {"(?<=a)b", R"((a)\1)", "a{1001}", "a++", R"(\p{Alpha})", "(?>a)"}) {
+TEST(JsonValidation, AppliesLookaroundBackreferencesAndHighCounts) {
+  const std::array<std::string, 3> cases[] = {
+      {"^.{1,2048}$", Repeated("é", 2048), Repeated("a", 2049)},
+      {R"(^[\p{L} ]{1,255}$)", Repeated("é ", 100), "a1"},
+      {R"(^[a-z]{1,63}(\.[a-z]{1,63}){0,20}$)", "a.b", "a..b"},
+      {R"(^(?!\s*$).+)", "a", "  "},
+      {"(?<=a)b", "ab", "b"},
+      {R"(^(?<first>.)(.)\2\k<first>$)", "abba", "abab"},
+      {"^(a+)+$|c$", Repeated("a", 99) + "c", Repeated("a", 99) + "b"},
+      {"^(a|b)*$", Repeated("ab", 200'000), Repeated("ab", 200'000) + "c"}};
+  for (const auto& [pattern, valid, invalid] : cases) {
     const SchemaPtr schema = Parsed(PatternSchema(pattern));
-    EXPECT_EQ(Validated(schema, "1"), "ok");
-    EXPECT_THAT(Validated(schema, "'a'"), StartsWith("LIMIT $: the pattern")) << pattern;
+    EXPECT_EQ(Validated(schema, "'" + valid + "'"), "ok") << pattern;
+    EXPECT_TRUE(Validated(schema, "'" + invalid + "'").contains("does not match")) << pattern;
   }
-  const SchemaPtr names = Parsed("{'patternProperties':{'(?=a)':{}}}");
+  EXPECT_THAT(Validated(PatternSchema("^(?=(a+)+$)"), "'" + Repeated("a", 99) + "b'"),
+              StartsWith("LIMIT"));
+}
+
+TEST(JsonValidation, IsUndecidableOnlyIfItNeedsAnUnsupportedPattern) {
+  for (const char* pattern : {"(?<=a+)b", R"(\p{Unheard})", "(?>a)"}) {
+    const SchemaPtr schema = Parsed(PatternSchema(pattern));
+    EXPECT_THAT(schema->ValidationGap(), StartsWith("the pattern"));
+    EXPECT_EQ(Validated(schema, "1"), "ok");
+    const Checked<void> valid = schema->Validate("\"a\"", {});
+    EXPECT_TRUE(!valid && valid.error().is_undecidable) << pattern;
+  }
+  const SchemaPtr names = Parsed("{'patternProperties':{'(?>a)':{}}}");
   EXPECT_EQ(Validated(names, "{}"), "ok");
   EXPECT_THAT(Validated(names, "{'a':1}"), StartsWith("LIMIT $.a: the pattern"));
 }

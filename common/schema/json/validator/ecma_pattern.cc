@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -56,13 +57,9 @@ class PatternTranslator {
   explicit PatternTranslator(std::string_view source) : rest_(source) {}
 
   TranslatedPattern Translate() && {
-    while (!rest_.empty() && result_.obstacle.empty()) {
-      TranslateTerm();
-      if (result_.width > kPatternWidthMax) result_.obstacle = "a pattern this large";
-    }
-    if (result_.property_count > kPatternPropertiesMax) {
-      result_.obstacle = "this many Unicode properties";
-    }
+    while (!rest_.empty() && result_.obstacle.empty()) TranslateTerm();
+    result_.needs_backtracking |= result_.has_backreferences || result_.width > kPatternWidthMax ||
+                                  result_.property_count > kPatternPropertiesMax;
     return std::move(result_);
   }
 
@@ -77,23 +74,35 @@ class PatternTranslator {
     if (Take("[")) return TranslateClass();
     if (Take("\\")) return TranslateEscape(/*is_in_class=*/false);
     if (Take(".")) return Emit(kDot);
+    if (Take("{")) return Emit("\\{");
     CopyCharacter();
   }
 
   void OpenGroup() {
     group_starts_.push_back(result_.width++);
-    if (Take("?=") || Take("?!") || Take("?<=") || Take("?<!")) {
-      result_.obstacle = "lookaround";
-    } else if (Take("?<") || Take("?P<")) {
-      TakeUntil('>');
+    for (const std::string_view lookaround : {"?=", "?!", "?<=", "?<!"}) {
+      if (!Take(lookaround)) continue;
+      result_.needs_backtracking = true;
+      return Emit("(" + std::string(lookaround));
+    }
+    if (Take("?<") || Take("?P<")) {
+      named_groups_[TakeUntil('>')] = group_count_ + 1;
+      OpenCapture();
+    } else if (Take("?:")) {
       Emit("(?:");
-    } else if (Take("?:") || !rest_.starts_with('?')) {
-      Emit("(?:");
+    } else if (!rest_.starts_with('?')) {
+      OpenCapture();
     } else if (rest_.starts_with("?i)") || rest_.starts_with("?i:")) {
       Emit("(");
     } else {
       result_.obstacle = "this kind of group";
     }
+  }
+
+  // A quantifier here is an error, and must not become one of PCRE2's verbs or options.
+  void OpenCapture() {
+    ++group_count_;
+    Emit(rest_.starts_with('*') || rest_.starts_with('?') ? "(?:" : "(");
   }
 
   void CloseGroup() {
@@ -115,7 +124,9 @@ class PatternTranslator {
     const std::string_view largest = counts.ends_with(',') ? counts.substr(0, counts.size() - 1)
                                                            : counts.substr(counts.find(',') + 1);
     const int64_t times = std::max<int64_t>(WholeNumber(largest, 10).value_or(UINT32_MAX), 1);
-    result_.width += last_width_ * (times - 1);
+    result_.width = std::min(result_.width + last_width_ * (times - 1), kPatternWidthMax + 1);
+    result_.repetitions_min = std::max<size_t>(
+        result_.repetitions_min, WholeNumber(counts.substr(0, counts.find(',')), 10).value_or(0));
     Emit(rest_.substr(0, end + 1));
     rest_.remove_prefix(end + 1);
     return true;
@@ -159,12 +170,18 @@ class PatternTranslator {
       rest_.remove_prefix(1);
     } else if (letter == 'b' && is_in_class) {
       EmitCodePoint('\b');
-    } else if (letter == 'k' || (letter >= '1' && letter <= '9')) {
-      result_.obstacle = "backreferences";
+    } else if (letter == 'v') {
+      EmitCodePoint('\v');
+    } else if (letter == 'k' && Take("<")) {
+      result_.has_backreferences = true;
+      Emit("\\g{" + std::to_string(named_groups_[TakeUntil('>')]) + "}");
+    } else if (letter >= '1' && letter <= '9') {
+      result_.has_backreferences = true;
+      Emit(std::string{'\\', letter});
     } else if (letter == 'Z') {
       // It is not ECMA-262, but schemas written in Python end with it.
       Emit("\\z");
-    } else if (letter == '0' || std::string_view("dDwWbBfnrtvxAz").contains(letter)) {
+    } else if (letter == '0' || std::string_view("dDwWbBfnrtxAz").contains(letter)) {
       Emit(std::string{'\\', letter});
     } else if (IsAsciiLetter(letter)) {
       result_.obstacle = std::string("the escape \\") + letter;
@@ -245,6 +262,8 @@ class PatternTranslator {
   std::vector<int64_t> group_starts_;
   // Of what a repetition would repeat.
   int64_t last_width_ = 0;
+  int group_count_ = 0;
+  std::map<std::string_view, int> named_groups_;
 };
 
 }  // namespace

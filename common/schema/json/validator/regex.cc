@@ -3,92 +3,96 @@
 
 #include <re2/re2.h>
 
-#include "common/schema/json/validator/ecma_pattern.h"
+#include <utility>
 
 namespace weir::schema::json {
 namespace {
 
-// RE2 fills its allowance with cached states, so a pattern gets the smallest that suits it.
-constexpr int64_t kAllowancesBytes[] = {32 << 10, 128 << 10, 512 << 10, 2 << 20};
-// With less, RE2 cannot cache enough states, and falls back to a much slower search.
-constexpr int64_t kAllowancePerInstructionBytes = 400;
+constexpr int64_t kAllowanceBytes = 2 << 20;
+// Ordinary patterns take up to three steps for a character.
+constexpr int64_t kBacktrackingStepsBase = 500;
+constexpr int64_t kBacktrackingStepsPerByte = 24;
 
 // What RE2 keeps outside its allowance: itself, and the parsed expression.
 size_t ParsedBytes(const TranslatedPattern& pattern) {
   return (4 << 10) + 64 * pattern.expression.size() + (40 << 10) * pattern.property_count;
 }
 
+std::unique_ptr<const RE2> CompileLinear(const TranslatedPattern& pattern) {
+  RE2::Options options(RE2::Quiet);
+  options.set_never_capture(true);
+  options.set_max_mem(kAllowanceBytes);
+  return std::make_unique<const RE2>(pattern.expression, options);
+}
+
+// What another dialect may accept is no error.
+std::string SyntaxErrorOf(const RE2& program) {
+  const std::string& culprit = program.error_arg();
+  switch (program.error_code()) {
+    case RE2::ErrorMissingBracket:
+      return "a [ is not closed";
+    case RE2::ErrorMissingParen:
+    case RE2::ErrorUnexpectedParen:
+      return "its parentheses do not match";
+    case RE2::ErrorTrailingBackslash:
+      return "it ends with a backslash";
+    case RE2::ErrorRepeatArgument:
+      return "a quantifier has nothing to repeat";
+    case RE2::ErrorBadCharRange:
+      if (culprit.starts_with("\\p") || culprit.starts_with("\\P")) return "";
+      return "a range of characters is out of order";
+    default:
+      return "";
+  }
+}
+
 }  // namespace
 
-Regex::Regex(std::string_view source) : source_(source) {
-  TranslatedPattern pattern = TranslateEcmaPattern(source);
-  obstacle_ = std::move(pattern.obstacle);
-  if (!obstacle_.empty()) return;
-  steps_per_byte_ = 1 + pattern.width / 8;
-  memory_bytes_ = ParsedBytes(pattern);
-  if (memory_bytes_ > kPatternMemoryBytesMax) return;
-  Compile(pattern.expression);
-  if (program_->ok()) return;
-  ExplainFailure();
-  program_.reset();
+Regex::Regex(std::string_view source)
+    : source_(source),
+      pattern_(TranslateEcmaPattern(source)),
+      memory_bytes_(pattern_.expression.capacity()) {
+  if (!pattern_.obstacle.empty()) {
+    obstacle_ = "Weir does not support " + pattern_.obstacle;
+    return;
+  }
+  auto compiled = Backtracker::Compile(pattern_);
+  if (compiled) {
+    memory_bytes_ += compiled->memory_bytes();
+    backtracker_ = *std::move(compiled);
+    return;
+  }
+  if (!pattern_.needs_backtracking) {
+    memory_bytes_ += ParsedBytes(pattern_);
+    if (memory_bytes_ > kPatternMemoryBytesMax) return;
+    program_ = CompileLinear(pattern_);
+    if (program_->ok() || program_->error_code() == RE2::ErrorPatternTooLarge)
+      memory_bytes_ += kAllowanceBytes;
+    if (program_->ok()) return;
+    syntax_error_ = SyntaxErrorOf(*std::exchange(program_, nullptr));
+  }
+  obstacle_ = compiled.error();
 }
 
 Regex::~Regex() = default;
 
-void Regex::Compile(const std::string& expression) {
-  RE2::Options options(RE2::Quiet);
-  options.set_never_capture(true);
-  for (const int64_t allowance : kAllowancesBytes) {
-    options.set_max_mem(allowance);
-    program_ = std::make_unique<const RE2>(expression, options);
-    const bool needs_more =
-        program_->ok() ? program_->ProgramSize() * kAllowancePerInstructionBytes > allowance
-                       : program_->error_code() == RE2::ErrorPatternTooLarge;
-    if (!needs_more) break;
-  }
-  memory_bytes_ += options.max_mem();
-}
-
-// What another dialect accepts, such as Java's possessive a++, is an obstacle and not an error.
-void Regex::ExplainFailure() {
-  const std::string& culprit = program_->error_arg();
-  switch (program_->error_code()) {
-    case RE2::ErrorMissingBracket:
-      syntax_error_ = "a [ is not closed";
-      break;
-    case RE2::ErrorMissingParen:
-    case RE2::ErrorUnexpectedParen:
-      syntax_error_ = "its parentheses do not match";
-      break;
-    case RE2::ErrorTrailingBackslash:
-      syntax_error_ = "it ends with a backslash";
-      break;
-    case RE2::ErrorRepeatArgument:
-      syntax_error_ = "a quantifier has nothing to repeat";
-      break;
-    case RE2::ErrorBadCharRange:
-      if (culprit.starts_with("\\p") || culprit.starts_with("\\P")) {
-        obstacle_ = "this Unicode property";
-      } else {
-        syntax_error_ = "a range of characters is out of order";
-      }
-      break;
-    case RE2::ErrorRepeatSize:
-      obstacle_ = "counts of repetitions that descend or exceed 1000";
-      break;
-    case RE2::ErrorPatternTooLarge:
-      obstacle_ = "a pattern this large";
-      break;
-    default:
-      obstacle_ = "this syntax";
-  }
-}
-
 std::optional<bool> Regex::Search(std::string_view text, StepBudget& budget) const {
-  if (!budget.Spend((1 + text.size()) * steps_per_byte_) || program_ == nullptr) {
-    return std::nullopt;
+  std::unique_ptr<const RE2> temporary;
+  if (backtracker_) {
+    if (pattern_.needs_backtracking) return backtracker_->Search(text, budget);
+    const int64_t steps = kBacktrackingStepsBase + (kBacktrackingStepsPerByte * std::ssize(text));
+    StepBudget trial(steps);
+    const std::optional<bool> matches = backtracker_->Search(text, trial);
+    if (!budget.Spend(steps - trial.left())) return std::nullopt;
+    if (matches) return matches;
+    if (!budget.Spend(pattern_.width * (pattern_.property_count > 0 ? 50 : 1))) return std::nullopt;
+    temporary = CompileLinear(pattern_);
+    if (!temporary->ok()) return backtracker_->Search(text, budget);
   }
-  return program_->Match({text.data(), text.size()}, 0, text.size(), RE2::UNANCHORED, nullptr, 0);
+  const RE2* linear = temporary ? temporary.get() : program_.get();
+  if (linear == nullptr || !budget.Spend((1 + text.size()) * (1 + pattern_.width / 8)))
+    return std::nullopt;
+  return linear->Match({text.data(), text.size()}, 0, text.size(), RE2::UNANCHORED, nullptr, 0);
 }
 
 }  // namespace weir::schema::json

@@ -80,7 +80,7 @@ std::string ReasonOf(const Violation& violation) {
              " subschemas may be applied within each other";
     case kUnsupportedPattern:
       return "the pattern " + Shown(violation.pattern->source()) +
-             " cannot be applied, because RE2 does not support " + violation.pattern->obstacle();
+             " cannot be applied: " + violation.pattern->obstacle();
   }
   std::unreachable();
 }
@@ -92,7 +92,8 @@ Problem Describe(const Violation& violation, const Value& root) {
   return {.path = PathTo(root, *violation.value),
           .reason = ReasonOf(violation),
           .cure = violation.rule == kUnsupportedPattern ? "rewrite the pattern" : "",
-          .is_over_limit = violation.is_undecided()};
+          .is_over_limit = violation.is_undecided(),
+          .is_undecidable = violation.rule == kUnsupportedPattern};
 }
 
 }  // namespace weir::schema::json
