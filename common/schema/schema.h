@@ -22,7 +22,8 @@ enum class Format : uint8_t { kAvro, kProtobuf, kJson };
 using MessageIndexes = std::span<const int32_t>;
 
 struct CompatibilityOptions {
-  // Confluent's compatibilityPolicy=LENIENT: a JSON schema may add a property to an open object.
+  // Confluent's compatibilityPolicy=LENIENT: only the properties that both JSON schemas declare are
+  // compared.
   bool is_lenient = false;
   // The reader is the older schema. It decides how a cure is worded, not the result.
   bool is_forward = false;

@@ -161,7 +161,7 @@ TEST(JsonCompatibility, NamesTheCuresForAPropertyAddedToAnOpenObject) {
               ElementsAre(AllOf(StartsWith("$.b: the new schema drops"), cures)));
 }
 
-TEST(JsonCompatibility, LeniencyOnlyAddsPropertiesToOpenObjects) {
+TEST(JsonCompatibility, LeniencyComparesOnlyDeclaredProperties) {
   const auto lenient = [](const std::string& writer, const std::string& reader) {
     return Refusals(writer, reader, {.is_lenient = true});
   };
@@ -173,7 +173,8 @@ TEST(JsonCompatibility, LeniencyOnlyAddsPropertiesToOpenObjects) {
   EXPECT_THAT(lenient(Open(kA), Open(kAAndB, ",'required':['b']")), SizeIs(1));
   EXPECT_THAT(lenient(Open(kA + ",'b':{}"), Open(kAAndB)), SizeIs(1));
   EXPECT_THAT(lenient(Open(kA, ",'additionalProperties':{'type':'null'}"), Open(kAAndB)),
-              SizeIs(1));
+              IsEmpty());
+  EXPECT_THAT(lenient(Open(kAAndB), Open(kA, ",'additionalProperties':false")), IsEmpty());
   EXPECT_THAT(lenient(nullable(Open(kA)), "{'properties':{'a':{'type':'null'}}}"), SizeIs(1));
 }
 

@@ -41,7 +41,8 @@ bool HaveCompatibleTypes(const Field& a, const Field& b) {
   if (RepresentativeOf(a.type) != RepresentativeOf(b.type) || a.is_map() != b.is_map()) {
     return false;
   }
-  if (!a.is_map()) return a.message == nullptr || a.message->name == b.message->name;
+  if (!a.is_map())
+    return a.message == nullptr || a.message->name_in_package == b.message->name_in_package;
   return HaveCompatibleTypes(a.message->fields[0], b.message->fields[0]) &&
          HaveCompatibleTypes(a.message->fields[1], b.message->fields[1]);
 }
@@ -113,7 +114,7 @@ class Comparison {
   const bool is_forward_;
   // The reader's message and the writer's.
   std::vector<std::pair<const MessageType*, const MessageType*>> pairs_;
-  std::set<const MessageType*> enqueued_;
+  std::set<std::pair<const MessageType*, const MessageType*>> enqueued_;
   std::vector<Problem> problems_;
 };
 
@@ -126,8 +127,13 @@ std::vector<Problem> Comparison::Run(const TypeTable& reader, const TypeTable& w
     return problems_;
   }
   CompareDeclared(reader, writer.top_level);
+  int64_t steps = 0;
   for (size_t next = 0; next < pairs_.size() && problems_.size() < kIncompatibilitiesMax; ++next) {
     const auto [read, written] = pairs_[next];
+    steps += 1 + std::ssize(read->fields) + std::ssize(written->fields);
+    if (steps > kCompatibilityStepsMax)
+      return {
+          OverLimit("", "the schemas have too many messages of one name to be compared").error()};
     CompareFields(*read, *written);
     const std::vector<int32_t> matches = MatchOneofs(*read, *written);
     FindJoinedFields(*read, *written, matches);
@@ -153,7 +159,7 @@ void Comparison::CompareDeclared(const TypeTable& reader, const NestedMessages& 
 }
 
 void Comparison::Enqueue(const MessageType& reader, const MessageType& writer) {
-  if (enqueued_.insert(&writer).second) pairs_.emplace_back(&reader, &writer);
+  if (enqueued_.emplace(&reader, &writer).second) pairs_.emplace_back(&reader, &writer);
 }
 
 void Comparison::CompareFields(const MessageType& reader, const MessageType& writer) {
@@ -236,11 +242,7 @@ void Comparison::FindLostOneofFields(const MessageType& reader, const MessageTyp
   const std::set<int32_t> continued(matches.begin(), matches.end());
   for (const Field& written : writer.fields) {
     if (written.oneof == Field::kNoOneof || !continued.contains(written.oneof)) continue;
-    const Field* read = reader.Find(written.number);
-    if (read != nullptr && read->oneof != Field::kNoOneof &&
-        matches[read->oneof] == written.oneof) {
-      continue;
-    }
+    if (reader.Find(written.number) != nullptr) continue;
     const std::string oneof = OneofText(writer, written.oneof);
     if (is_forward_) {
       Report(reader, written,

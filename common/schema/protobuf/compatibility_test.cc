@@ -96,7 +96,7 @@ TEST(ProtobufCompatibility, GuardsOneofs) {
       {both, "oneof o { bool a = 1; }", "p.A.b: field 2 was removed from the oneof o", ""},
       {"optional bool a = 1; optional bool b = 2;", both, "together with another field", ""},
       {both, "optional bool a = 1; optional bool b = 2;", "", "moved out of the oneof o"},
-      {"oneof o { bool a = 1; } optional bool b = 2;", both, "which existed before", "was added"},
+      {"oneof o { bool a = 1; } optional bool b = 2;", both, "which existed before", ""},
   });
 }
 
@@ -128,6 +128,17 @@ TEST(ProtobufCompatibility, ReportsAtMostSoManyProblems) {
   }
   EXPECT_EQ(WithFields(fields)->Incompatibilities(*WithFields(""), {}).size(),
             kIncompatibilitiesMax);
+}
+
+TEST(ProtobufCompatibility, AFieldsMessageMayMoveToAnotherPackageWithItsFields) {
+  const auto with = [](const std::string& package, const std::string& type) {
+    const SchemaPtr money =
+        MustParse(Proto3("package " + package + "; message Money { " + type + " cents = 1; }"));
+    return MustParse(Proto3("import \"m\"; message A { " + package + ".Money total = 1; }"),
+                     {{"m", money}});
+  };
+  EXPECT_EQ(Refusals(with("b", "int32"), with("a", "int32"), false), "");
+  EXPECT_THAT(Refusals(with("b", "string"), with("a", "int32"), false), HasSubstr("cents"));
 }
 
 }  // namespace

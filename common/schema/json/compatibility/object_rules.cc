@@ -78,12 +78,12 @@ class ObjectRules {
   }
 
   void CompareDeclared(const Property& property) {
+    if (attempt_.rigor() == Rigor::kLenient && !shape_.names().contains(property.name)) return;
     Conjunction written = shape_.Named(property.name);
     if (shape_.names().contains(property.name) || !written.IsUnconstrained()) {
       return attempt_.Require(std::move(written), property.schema, PathSegment(property.name));
     }
-    if (attempt_.rigor() == Rigor::kLenient ||
-        attempt_.prover().Holds({std::move(written), property.schema, attempt_.rigor()})) {
+    if (attempt_.prover().Holds({std::move(written), property.schema, attempt_.rigor()})) {
       return;
     }
     attempt_.Fail([&] { return attempt_.wording().AddedToOpenObject(property.name); });
@@ -102,6 +102,7 @@ class ObjectRules {
   }
 
   void CompareRemainder(const Remainder& remainder) {
+    if (attempt_.rigor() == Rigor::kLenient) return;
     const bool is_closed = remainder.schema->types == 0;
     for (const std::string_view name : shape_.names()) {
       if (attempt_.is_over()) return;

@@ -122,6 +122,7 @@ struct MessageType {
 
   std::string_view name;
   WellKnown well_known = WellKnown::kNone;
+  std::string_view name_in_package;
   bool is_map_entry = false;
   // These two are empty if an imported file declares it.
   std::vector<int32_t> indexes;

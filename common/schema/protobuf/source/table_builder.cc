@@ -101,6 +101,8 @@ MessageType& TableBuilder::Declare(const pb::Descriptor& message) {
   auto& [name, type] =
       *table_.messages.try_emplace((is_hidden ? "." : "") + message.full_name()).first;
   type.name = name;
+  const std::string& package = message.file()->package();
+  type.name_in_package = type.name.substr(package.empty() ? 0 : package.size() + 1);
   type.is_map_entry = message.options().map_entry();
   type.well_known = WellKnownOf(message);
   pending_.emplace_back(&message, &type);
