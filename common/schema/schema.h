@@ -46,6 +46,11 @@ class Schema {
   virtual std::string NormalizedText() const = 0;
   // For format=serialized: Protobuf's FileDescriptorProto in base64. The others have only Text.
   virtual std::string SerializedText() const { return Text(); }
+  // For format=resolved: an Avro schema with the types of its references written out.
+  virtual std::string ResolvedText() const { return Text(); }
+  // Unlike NormalizedText, it is also equal if one schema writes out what the other references, or
+  // has its map fields elsewhere among its nested messages.
+  virtual std::string EquivalenceText() const { return NormalizedText(); }
   // The full name of the record or message, or the title of a JSON schema. Empty if there is none.
   virtual std::string RecordName(MessageIndexes indexes) const = 0;
   // An upper estimate of the memory that it holds, without that of its references.

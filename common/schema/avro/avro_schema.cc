@@ -11,6 +11,7 @@
 #include "common/schema/avro/decoder.h"
 #include "common/schema/avro/defaults.h"
 #include "common/schema/avro/encoder.h"
+#include "common/schema/avro/names.h"
 #include "common/schema/avro/parser.h"
 #include "common/schema/avro/printer.h"
 #include "common/schema/avro/resolution.h"
@@ -34,6 +35,8 @@ class AvroSchema final : public Schema {
   Format format() const override { return Format::kAvro; }
   std::string Text() const override { return PrintSchema(graph_); }
   std::string NormalizedText() const override { return PrintNormalized(graph_); }
+  std::string ResolvedText() const override { return PrintResolved(graph_, false); }
+  std::string EquivalenceText() const override { return PrintResolved(graph_, true); }
 
   std::string RecordName(MessageIndexes) const override {
     return root_.kind == Kind::kRecord ? root_.full_name : "";
@@ -47,7 +50,12 @@ class AvroSchema final : public Schema {
     return bytes;
   }
 
-  Checked<void> CheckAsNew() const override { return CheckDefaults(graph_); }
+  Checked<void> CheckAsNew() const override {
+    for (const Node* each : graph_.definitions) {
+      if (auto valid = CheckFullName(each->full_name); !valid) return valid;
+    }
+    return CheckDefaults(graph_);
+  }
 
   std::vector<Problem> Incompatibilities(const Schema& writer,
                                          CompatibilityOptions options) const override {

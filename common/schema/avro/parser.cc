@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/schema/avro/parser.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -165,7 +166,13 @@ class Parser {
     const std::optional<std::string_view> name = json.FindString("name");
     if (!name) return Fail("the " + std::string(NameOf(kind)) + R"( needs a "name", a string)");
     result = Qualify(*name, json.FindString("namespace").value_or(space));
-    if (!Accept(CheckFullName(result)) || !CountName(result)) return false;
+    // Older releases of Avro do not check namespaces, and Debezium's can have hyphens and numbers.
+    std::string checked = result;
+    const auto is_tolerated = [](char c) { return c == '-' || c == '$' || (c >= '0' && c <= '9'); };
+    std::replace_if(checked.begin(), checked.begin() + std::ssize(NamespaceOf(result)),
+                    is_tolerated, '_');
+    if ((!CheckFullName(checked) && !Accept(CheckFullName(result))) || !CountName(result))
+      return false;
     return FindPrimitive(result) == nullptr ||
            Fail(Quoted(result) + " is the name of a primitive type", "choose another name");
   }

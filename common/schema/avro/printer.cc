@@ -81,8 +81,9 @@ bool IsKindName(std::string_view name) {
 
 class Printer {
  public:
-  Printer(Style style, const std::vector<const Node*>& definitions)
-      : style_(style), undefined_(definitions.begin(), definitions.end()) {}
+  Printer(Style style, const std::vector<const Node*>& definitions) : style_(style) {
+    for (const Node* each : definitions) undefined_.insert(each->full_name);
+  }
 
   std::string Print(const Node& root) && {
     Type(root, "");
@@ -99,7 +100,7 @@ class Printer {
       List(node.branches, [&](const Node* branch) { Type(*branch, space); });
     } else if (!node.is_named()) {
       UnnamedType(node, space);
-    } else if (undefined_.erase(&node) > 0) {
+    } else if (undefined_.erase(node.full_name) > 0) {
       Definition(node, space);
     } else {
       AppendJsonString(NameWithin(space, node.full_name), out_);
@@ -227,7 +228,7 @@ class Printer {
   }
 
   const Style style_;
-  std::set<const Node*> undefined_;
+  std::set<std::string_view> undefined_;
   DefaultNormalizer defaults_;
   int depth_ = 0;
   std::string out_;
@@ -241,6 +242,20 @@ std::string PrintSchema(const TypeGraph& graph) {
 
 std::string PrintNormalized(const TypeGraph& graph) {
   return Printer(Style::kNormalized, graph.definitions).Print(*graph.root);
+}
+
+std::string PrintResolved(const TypeGraph& graph, bool is_normalized) {
+  std::vector<const Node*> definitions;
+  std::set<const TypeGraph*> seen;
+  for (std::vector<const TypeGraph*> left = {&graph}; !left.empty();) {
+    const TypeGraph& next = *left.back();
+    left.pop_back();
+    definitions.insert(definitions.end(), next.definitions.begin(), next.definitions.end());
+    for (const auto& each : next.references) {
+      if (seen.insert(each.get()).second) left.push_back(each.get());
+    }
+  }
+  return Printer(is_normalized ? Style::kNormalized : Style::kJava, definitions).Print(*graph.root);
 }
 
 bool IsSameDefinition(const Node& a, const Node& b) {

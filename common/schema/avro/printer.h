@@ -17,6 +17,9 @@ std::string PrintSchema(const TypeGraph& graph);
 // leaves out an empty doc, and gives each decimal a scale.
 std::string PrintNormalized(const TypeGraph& graph);
 
+// One of those two, with the types of referenced schemas defined too.
+std::string PrintResolved(const TypeGraph& graph, bool is_normalized);
+
 // Whether two definitions of one name may stand for each other. As in Avro Java, docs, aliases and
 // an enum's default do not count. Named types within them are compared only by name.
 bool IsSameDefinition(const Node& a, const Node& b);

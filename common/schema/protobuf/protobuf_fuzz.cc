@@ -71,6 +71,8 @@ void FeedSchema(const schema::Schema& other, std::string_view text) {
   if (!IsAccepted(parsed)) return;
   const schema::Schema& first = **parsed;
   CHECK_EQ(MustParse(first.Text())->Text(), first.Text());
+  // Its descriptor lacks the options that could not be resolved.
+  if (!first.CheckAsNew()) return FeedPayload(first, "");
   for (const std::string& form : {first.NormalizedText(), first.SerializedText()}) {
     const SchemaPtr again = MustParse(form);
     CHECK_EQ(again->NormalizedText(), first.NormalizedText());

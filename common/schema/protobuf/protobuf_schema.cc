@@ -29,6 +29,10 @@ struct CompiledFile {
   // A serialized FileDescriptorProto.
   std::string descriptor;
   TypeTable types;
+  // Empty if it is the normalized text.
+  std::string equivalence_text = {};
+  // Why it is compiled without its custom options.
+  Checked<void> options = {};
 };
 
 class ProtobufSchema final : public Schema {
@@ -44,6 +48,10 @@ class ProtobufSchema final : public Schema {
   Format format() const override { return Format::kProtobuf; }
   std::string Text() const override { return file_.text; }
   std::string NormalizedText() const override { return file_.normalized_text; }
+  std::string EquivalenceText() const override {
+    return file_.equivalence_text.empty() ? file_.normalized_text : file_.equivalence_text;
+  }
+  Checked<void> CheckAsNew() const override { return file_.options; }
   std::string SerializedText() const override { return security::EncodeBase64(file_.descriptor); }
 
   std::string RecordName(MessageIndexes indexes) const override {
@@ -53,7 +61,8 @@ class ProtobufSchema final : public Schema {
 
   size_t memory_bytes() const override {
     size_t bytes = sizeof(*this) + file_.text.capacity() + file_.normalized_text.capacity() +
-                   file_.descriptor.capacity() + file_.types.memory_bytes();
+                   file_.descriptor.capacity() + file_.equivalence_text.capacity() +
+                   file_.types.memory_bytes();
     for (const Reference& each : references_) bytes += sizeof(each) + each.name.capacity();
     return bytes;
   }
@@ -134,17 +143,34 @@ TypeTable BuildTable(const pb::FileDescriptor& file, Linker& linker) {
   return builder.Take();
 }
 
-Checked<CompiledFile> CompileSource(std::string_view text, const Imports& imports) {
+Checked<CompiledFile> CompileAmended(std::string_view text, const Imports& imports,
+                                     void (*amend)(ParsedFile&)) {
   const auto parsed = ParseSource(text);
   if (!parsed) return std::unexpected(parsed.error());
+  if (amend != nullptr) amend(**parsed);
   Linker linker(imports);
   const auto file = linker.Link(**parsed);
   if (!file) return std::unexpected(file.error());
   Checked<std::string> normalized = PrintSource(**file, Order::kNormalized);
   if (!normalized) return std::unexpected(normalized.error());
   normalized->shrink_to_fit();
+  const std::string equivalence =
+      normalized->contains("map<") ? PrintSource(**file, Order::kMapsFirst).value_or("") : "";
   return CompiledFile{std::string(text), std::move(*normalized), SerializeDescriptor(**file),
-                      BuildTable(**file, linker)};
+                      BuildTable(**file, linker), equivalence};
+}
+
+Checked<CompiledFile> CompileSource(std::string_view text, const Imports& imports) {
+  Checked<CompiledFile> file = CompileAmended(text, imports, nullptr);
+  if (file || file.error().is_over_limit) return file;
+  if (auto amended = CompileAmended(text, imports, ImportConfluentOptions)) return amended;
+  Checked<CompiledFile> plain = CompileAmended(text, imports, DropCustomOptions);
+  if (!plain) return file;
+  plain->options = std::unexpected(file.error());
+  // Otherwise it would be the same schema as one with other options.
+  plain->normalized_text = text;
+  plain->equivalence_text.clear();
+  return plain;
 }
 
 Checked<std::string> PrintDescriptor(std::string_view base64, const Imports& imports) {
@@ -180,6 +206,16 @@ Checked<SchemaPtr> ParseProtobuf(std::string_view text, std::span<const Referenc
                                              : protobuf::CompileSource(text, imports);
   if (!file) return std::unexpected(std::move(file.error()));
   return std::make_shared<const protobuf::ProtobufSchema>(std::move(*file), references);
+}
+
+Checked<std::string> SerializeUnlinked(std::string_view text) {
+  if (protobuf::IsEncodedDescriptor(text)) return std::string(text);
+  const google::protobuf::LogSilencer silencer;
+  const auto file = protobuf::ParseSource(text);
+  if (!file) return std::unexpected(file.error());
+  protobuf::DropCustomOptions(**file);
+  (*file)->proto.set_name("default");
+  return security::EncodeBase64((*file)->proto.SerializeAsString());
 }
 
 }  // namespace weir::schema

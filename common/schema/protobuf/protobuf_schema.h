@@ -14,4 +14,8 @@ namespace weir::schema {
 // nearest reference with that path as its name, direct or not, or else a built-in file.
 Checked<SchemaPtr> ParseProtobuf(std::string_view text, std::span<const Reference> references);
 
+// For format=serialized of a file that does not link: its FileDescriptorProto in base64, with type
+// names as they are written, and without custom options.
+Checked<std::string> SerializeUnlinked(std::string_view text);
+
 }  // namespace weir::schema

@@ -21,7 +21,8 @@ std::string Normalized(std::string_view declarations) {
 }
 
 std::string ParseError(std::string_view text, const std::vector<Reference>& references = {}) {
-  return ErrorOf(ParseProtobuf(text, references));
+  const Checked<SchemaPtr> schema = ParseProtobuf(text, references);
+  return schema ? ErrorOf((*schema)->CheckAsNew()) : ErrorOf(schema);
 }
 
 std::string LimitError(std::string_view text) {

@@ -36,6 +36,7 @@ Checked<Words> Parse(const Words& words, const std::string& text, Schemas& schem
   for (size_t i = 3; i < words.size(); ++i) references.push_back({words[i], schemas.at(words[i])});
   const Checked<SchemaPtr> schema = ParseProtobuf(text, references);
   if (!schema) return std::unexpected(schema.error());
+  if (auto valid = (*schema)->CheckAsNew(); !valid) return std::unexpected(valid.error());
   schemas[words[1]] = *schema;
   return Words{(*schema)->Text(), (*schema)->NormalizedText(), (*schema)->SerializedText()};
 }

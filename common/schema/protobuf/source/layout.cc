@@ -155,7 +155,12 @@ class ScopeLayout {
 
 Checked<std::vector<Member>> LayOutScope(FieldList fields, FieldList extensions,
                                          MessageList messages, Order order) {
-  if (order == Order::kNormalized) {
+  if (order == Order::kMapsFirst) {
+    std::ranges::sort(messages, {}, [](const auto* each) {
+      return std::pair(!each->options().map_entry(), each->index());
+    });
+  }
+  if (order != Order::kDeclared) {
     SortByNumber(fields);
     SortByNumber(extensions);
     SortMapEntries(fields, messages);

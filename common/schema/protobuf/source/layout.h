@@ -14,7 +14,12 @@
 
 namespace weir::schema::protobuf {
 
-enum class Order : uint8_t { kDeclared, kNormalized };
+enum class Order : uint8_t {
+  kDeclared,
+  kNormalized,
+  // Normalized, and with the map entries first, which changes the indexes of other messages.
+  kMapsFirst,
+};
 
 // A message, a oneof with its fields, or a single field or extension.
 struct Member {

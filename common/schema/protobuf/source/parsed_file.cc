@@ -3,6 +3,7 @@
 
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/reflection.h>
 
 #include <algorithm>
 #include <optional>
@@ -171,6 +172,29 @@ Checked<std::unique_ptr<ParsedFile>> ParseDescriptor(std::string_view base64) {
   });
   if (!valid) return std::unexpected(valid.error());
   return file;
+}
+
+void ImportConfluentOptions(ParsedFile& file) {
+  const std::string path = "confluent/meta.proto";
+  if (std::ranges::count(file.proto.dependency(), path) == 0) file.proto.add_dependency(path);
+}
+
+void DropCustomOptions(ParsedFile& file) {
+  std::vector<pb::Message*> owners;
+  ForEachPart(file.proto, [&](pb::Message& part, int) {
+    if (part.GetDescriptor()->name().ends_with("Options")) owners.push_back(&part);
+  });
+  for (pb::Message* owner : owners) {
+    const auto options =
+        owner->GetReflection()->GetMutableRepeatedFieldRef<pb::UninterpretedOption>(
+            owner, owner->GetDescriptor()->FindFieldByName("uninterpreted_option"));
+    for (int i = options.size() - 1; i >= 0; --i) {
+      if (pb::UninterpretedOption scratch; !options.Get(i, &scratch).name(0).is_extension())
+        continue;
+      options.SwapElements(i, options.size() - 1);
+      options.RemoveLast();
+    }
+  }
 }
 
 std::string SourcePosition(int line, int column) {

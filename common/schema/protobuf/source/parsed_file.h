@@ -28,6 +28,10 @@ bool IsEncodedDescriptor(std::string_view text);
 Checked<std::unique_ptr<ParsedFile>> ParseSource(std::string_view text);
 Checked<std::unique_ptr<ParsedFile>> ParseDescriptor(std::string_view base64);
 
+// Confluent's registry does not resolve options, so its schemas may lack the imports for them.
+void ImportConfluentOptions(ParsedFile& file);
+void DropCustomOptions(ParsedFile& file);
+
 // libprotobuf counts both from 0, and gives a reason as a sentence.
 std::string SourcePosition(int line, int column);
 std::string AsReason(std::string_view sentence);

@@ -236,7 +236,7 @@ void SourcePrinter::PrintEnum(const pb::EnumDescriptor& type) {
   PrintOptions(type.options(), type.full_name());
   auto values = ListOf(type, &pb::EnumDescriptor::value, type.value_count());
   // The first value is the default, and the first of aliases is the name in JSON.
-  if (order_ == Order::kNormalized) {
+  if (order_ != Order::kDeclared) {
     std::sort(values.begin() + 1, values.end(), [](const auto* a, const auto* b) {
       return std::pair(a->number(), a->index()) < std::pair(b->number(), b->index());
     });
@@ -279,7 +279,7 @@ void SourcePrinter::PrintReserved(const Owner& owner, int end_offset, int64_t nu
   PrintRanges("reserved", ranges, number_max, owner.full_name());
   std::vector<std::string> names;
   for (int i = 0; i < owner.reserved_name_count(); ++i) names.push_back(owner.reserved_name(i));
-  if (order_ == Order::kNormalized) std::sort(names.begin(), names.end());
+  if (order_ != Order::kDeclared) std::sort(names.begin(), names.end());
   for (const std::string& name : names) Line("reserved " + StringLiteral(name) + ";");
 }
 
@@ -291,7 +291,7 @@ void SourcePrinter::PrintRanges(std::string_view keyword, std::vector<NumberRang
           "the range from " + std::to_string(range.first) + " ends before it starts",
           "write the lower number first"});
   }
-  if (order_ == Order::kNormalized) ranges = JoinAdjacent(std::move(ranges));
+  if (order_ != Order::kDeclared) ranges = JoinAdjacent(std::move(ranges));
   for (const NumberRange& range : ranges) {
     Line(std::string(keyword) + " " + RangeText(range, number_max) + range.options + ";");
   }
@@ -315,7 +315,7 @@ std::string SourcePrinter::InlineOptions(const pb::Message& options, const std::
 
 template <class Item>
 std::vector<const Item*> SourcePrinter::ByName(std::vector<const Item*> items) const {
-  if (order_ == Order::kNormalized) {
+  if (order_ != Order::kDeclared) {
     std::sort(items.begin(), items.end(),
               [](const Item* a, const Item* b) { return a->name() < b->name(); });
   }
