@@ -251,6 +251,9 @@ void AddOutputOptions(CLI::App* consume, ConsumeOptions& options) {
   consume->add_flag("-Z,--print-null", options.print_null, "Print NULL for a null key or value");
   consume->add_flag("--raw", options.output.is_raw,
                     "Print the bytes of keys and values, even if they name a schema");
+  consume->add_flag(
+      "--iso-times", options.output.has_iso_times,
+      "Print Avro's dates, times and timestamps in ISO 8601, which weir produce reads too");
   AddRecordFormat(consume, options.output.is_json);
   AddTypeOption(consume, "key", options.output.key_type);
   AddTypeOption(consume, "value", options.output.value_type);

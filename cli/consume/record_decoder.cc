@@ -42,6 +42,8 @@ host::Task<void> RecordDecoder::Fetch(schema::SchemaId id) {
   const client::Failure& failure = fetched.error();
   if (HasNoRegistry(failure)) {
     is_fetching_ = false;
+  } else if (failure.code == host::StatusCode::kInvalidArgument) {
+    Complain("some " + noun() + "s are printed as bytes: " + failure.message);
   } else if (!failure.is_access_error() && failure.reason != NameOf(ErrorCode::kResourceNotFound)) {
     StopFetching(failure.message);
   } else if (++misses_ == kSchemaMissesMax) {
@@ -62,12 +64,14 @@ std::optional<std::string> RecordDecoder::Decode(const client::ReadRecord& recor
   const std::optional<FetchedSchema>& by = known->second;
   if (!by) return std::nullopt;
   const auto body = schema::BodyOf(*frame, by->schema->format());
-  auto json = body ? by->schema->Decode(body->payload, body->indexes)
+  auto json = body ? by->schema->Decode(body->payload, body->indexes, style_)
                    : schema::Checked<std::string>(std::unexpected(body.error()));
   if (json) return *std::move(json);
   if (warned_of_.insert(by->id).second) {
     Complain("the " + noun() + " at offset " + std::to_string(record.offset.value()) +
-             " does not fit the schema " + std::to_string(by->id) +
+             (json.error().is_undecidable ? " is ambiguous in the schema "
+                                          : " does not fit the schema ") +
+             std::to_string(by->id) +
              ", so it and others like it are printed as bytes: " + json.error().ToString());
   }
   return std::nullopt;

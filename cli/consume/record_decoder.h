@@ -16,8 +16,12 @@ namespace weir::cli {
 
 class RecordDecoder {
  public:
-  RecordDecoder(Cluster& cluster, const std::string& topic, schema::Part part)
-      : fetcher_(cluster), part_(part), subject_(schema::DefaultSubjectOf(topic, part)) {}
+  RecordDecoder(Cluster& cluster, const std::string& topic, schema::Part part,
+                schema::JsonStyle style)
+      : fetcher_(cluster),
+        part_(part),
+        style_(style),
+        subject_(schema::DefaultSubjectOf(topic, part)) {}
 
   // The schema that the record names, if it has yet to be fetched.
   std::optional<schema::SchemaId> Lacking(const client::ReadRecord& record);
@@ -33,6 +37,7 @@ class RecordDecoder {
 
   SchemaFetcher fetcher_;
   const schema::Part part_;
+  const schema::JsonStyle style_;
   const std::string subject_;
   // Nothing for one that the registry does not have, or does not give.
   std::map<schema::SchemaId, std::optional<FetchedSchema>> schemas_;

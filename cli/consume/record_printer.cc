@@ -28,11 +28,13 @@ RecordPrinter::RecordPrinter(Cluster& cluster, std::string topic, PrintOptions o
     : topic_(std::move(topic)), options_(std::move(options)), left_(options_.count) {
   if (options_.pattern) matcher_.emplace(*options_.pattern);
   if (options_.is_raw) return;
+  const auto style =
+      options_.has_iso_times ? schema::JsonStyle::kIsoTimes : schema::JsonStyle::kExact;
   const bool needs_both = options_.is_json || matcher_ || !options_.filter.empty();
   if (options_.key_type == nullptr && (needs_both || options_.format.Prints('k')))
-    keys_.emplace(cluster, topic_, schema::Part::kKey);
+    keys_.emplace(cluster, topic_, schema::Part::kKey, style);
   if (options_.value_type == nullptr && (needs_both || options_.format.Prints('v')))
-    values_.emplace(cluster, topic_, schema::Part::kValue);
+    values_.emplace(cluster, topic_, schema::Part::kValue, style);
 }
 
 bool RecordPrinter::wants_more() const { return left_ != 0 && std::cout.good(); }

@@ -18,6 +18,7 @@ struct PrintOptions {
   RecordFormat format;
   bool is_json = false;
   bool is_raw = false;
+  bool has_iso_times = false;
   // The output has each value on a line, as `weir produce` would read it.
   bool is_line_per_value = false;
   const PrimitiveCodec* key_type = nullptr;

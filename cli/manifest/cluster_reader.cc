@@ -280,7 +280,7 @@ class ClusterReader {
       Object& object = Add(Kind::kRoute, ShortName(route.name()));
       object.fields["source"].shown = route.source();
       object.fields["owner"].shown = route.owner();
-      if (route.pattern_version() < std::to_underlying(pattern::Version::kSchemas)) {
+      if (route.pattern_version() < std::to_underlying(pattern::Version::kTaggedUnions)) {
         object.fields["pattern-version"].shown = std::max(1, route.pattern_version());
       }
       if (!route.invalid_target().empty()) {

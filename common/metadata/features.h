@@ -41,9 +41,12 @@ inline constexpr int32_t kRecoveryLevel = 12;
 // From this one on a partition records its last unclean election and its wait for a leader that has
 // shut down, and a route its first leader epochs. An earlier process would reject those records.
 inline constexpr int32_t kElectionsLevel = 13;
+// From this one on a topic can name its schema context, and routes get pattern version 4. An
+// earlier node would decode their records in another way.
+inline constexpr int32_t kSchemaContextsLevel = 14;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kElectionsLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kSchemaContextsLevel}};
   return supported;
 }
 

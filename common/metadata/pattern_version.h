@@ -11,6 +11,7 @@ namespace weir::metadata {
 // Every node knows it, and gives it the same meaning.
 inline pattern::Version NewestPatternVersion(const Image& image) {
   using enum pattern::Version;
+  if (RequireLevel(image, kSchemaContextsLevel, "")) return kTaggedUnions;
   if (RequireLevel(image, kSchemasLevel, "schemas")) return kSchemas;
   return HasLosslessLevel(image) ? kEventBridge : kFirst;
 }

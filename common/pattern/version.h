@@ -14,6 +14,8 @@ enum class Version : int32_t {
   kEventBridge = 2,
   // A key or a value that names a schema is seen decoded, so a key can be any JSON.
   kSchemas = 3,
+  // Decoded JSON names the branch of an ambiguous Avro union, and a Protobuf message.
+  kTaggedUnions = 4,
 };
 
 // Which values are parsed. The others count as not JSON.

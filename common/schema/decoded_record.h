@@ -24,6 +24,8 @@ struct DecodedField {
     kOverLimit,
     // The reader may not read the schema.
     kDenied,
+    // Weir cannot parse the schema, or cannot tell which of its messages this is.
+    kUndecidable,
   };
 
   Status status = Status::kDecoded;

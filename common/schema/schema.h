@@ -29,6 +29,15 @@ struct CompatibilityOptions {
   bool is_forward = false;
 };
 
+enum class JsonStyle : uint8_t {
+  // Encode turns it into the same record.
+  kExact,
+  // The same with Avro's dates, times and timestamps as ISO 8601 strings.
+  kIsoTimes,
+  // For routes of pattern version 3. It names no union branch and no message.
+  kUntagged,
+};
+
 struct Encoded {
   std::string payload;
   std::vector<int32_t> indexes = {};
@@ -67,11 +76,18 @@ class Schema {
 
   // A payload is what follows the schema id and the indexes. Bytes after its end are an error.
   virtual Checked<void> Validate(std::string_view payload, MessageIndexes indexes) const = 0;
-  // The payload as compact JSON in valid UTF-8, as a person would write it. For example, the value
-  // of an Avro union stands by itself.
-  virtual Checked<std::string> Decode(std::string_view payload, MessageIndexes indexes) const = 0;
-  // The reverse of Decode. `message` names a Protobuf message, and empty means the first.
+  // The payload as compact JSON in valid UTF-8, as a person would write it.
+  Checked<std::string> Decode(std::string_view payload, MessageIndexes indexes,
+                              JsonStyle style = JsonStyle::kExact) const {
+    return DecodeAs(style, payload, indexes);
+  }
+  // The reverse of Decode. `message` names a Protobuf message, and empty means the one in "@type",
+  // or else the first.
   virtual Checked<Encoded> Encode(std::string_view json, std::string_view message) const = 0;
+
+ private:
+  virtual Checked<std::string> DecodeAs(JsonStyle style, std::string_view payload,
+                                        MessageIndexes indexes) const = 0;
 };
 
 using SchemaPtr = std::shared_ptr<const Schema>;

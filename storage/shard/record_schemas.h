@@ -49,6 +49,7 @@ struct TopicReader {
   // Every node must reach the same result, so it fails rather than trust a copy of the registry
   // that may be stale.
   bool needs_certainty = false;
+  schema::JsonStyle style = schema::JsonStyle::kExact;
 };
 
 struct JsonToEncode {

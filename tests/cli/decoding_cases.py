@@ -62,7 +62,7 @@ class Decoding(Case):
         self.sh("weir topic create events --partitions 1")
         event = """echo '{"name": "x"}' | weir produce events"""
         self.sh(f"{event} --value-schema urn:events:1:latest --message B")
-        self.assertEqual(self.sh("weir consume events"), '{"name":"x"}\n')
+        self.assertEqual(self.sh("weir consume events"), '{"@type":"B","name":"x"}\n')
 
         self.sh(r"printf 'plain\n\0\0\0\1\1unknown\n' | weir produce mixed")
         self.sh("weir consume mixed --raw -n 1 -f %v > whole")

@@ -106,6 +106,9 @@ void ReadProperties(const JsonValue& json, Node& node) {
   const size_t reserved = kTypeKeys.size() - (node.kind == Kind::kEnum ? 0 : 1);
   node.properties = CustomProperties(json, std::span(kTypeKeys).first(reserved));
   ReadDecimal(json, node);
+  if (node.kind == Kind::kInt || node.kind == Kind::kLong)
+    node.time =
+        FindLogicalTime(json.FindString("logicalType").value_or(""), node.kind == Kind::kLong);
 }
 
 Checked<void> ReadSymbols(const JsonValue& json, Node& node) {

@@ -66,8 +66,9 @@ class AvroSchema final : public Schema {
     return ValidatePayload(root_, payload);
   }
 
-  Checked<std::string> Decode(std::string_view payload, MessageIndexes) const override {
-    return DecodePayload(root_, payload);
+  Checked<std::string> DecodeAs(JsonStyle style, std::string_view payload,
+                                MessageIndexes) const override {
+    return DecodePayload(root_, payload, style);
   }
 
   Checked<Encoded> Encode(std::string_view json, std::string_view) const override {

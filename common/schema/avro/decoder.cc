@@ -6,10 +6,12 @@
 #include <charconv>
 #include <cstdint>
 #include <limits>
+#include <type_traits>
 #include <utility>
 
 #include "common/schema/avro/decimal.h"
 #include "common/schema/avro/json_scalars.h"
+#include "common/schema/avro/union_tags.h"
 #include "common/schema/limits.h"
 
 namespace weir::schema::avro {
@@ -76,7 +78,7 @@ struct NoOutput {
   void Raw(char) {}
   void Raw(std::string_view) {}
   void Name(std::string_view) {}
-  void Integer(int64_t) {}
+  void Integer(int64_t, const Node&) {}
   void Floating(auto) {}
   void String(std::string_view) {}
   void Bytes(std::string_view) {}
@@ -87,7 +89,7 @@ struct NoOutput {
 // It writes through a cursor, because std::string's append is a call into the library.
 class JsonOutput {
  public:
-  explicit JsonOutput(size_t expected_bytes) { Grow(expected_bytes); }
+  JsonOutput(size_t expected_bytes, JsonStyle style) : style_(style) { Grow(expected_bytes); }
 
   void Raw(char c) { *Advance(1) = c; }
   void Raw(std::string_view text) { text.copy(Advance(text.size()), text.size()); }
@@ -97,7 +99,10 @@ class JsonOutput {
     at[0] = at[name.size() + 1] = '"';
     name.copy(at + 1, name.size());
   }
-  void Integer(int64_t value) {
+  void Integer(int64_t value, const Node& type) {
+    if (style_ == JsonStyle::kIsoTimes && type.time != nullptr) {
+      if (const auto text = type.time->Format(value)) return Name(*text);
+    }
     constexpr size_t kCharsMax = 20;
     char* at = Advance(kCharsMax);
     at_ = std::to_chars(at, at + kCharsMax, value).ptr;
@@ -115,6 +120,17 @@ class JsonOutput {
     AppendDecimal(unscaled, scale, scratch_);
     FlushScratch();
   }
+  // The branch's value has been written from `start` on.
+  void Tag(const Node& type, size_t branch, size_t start) {
+    const std::string_view value(json_.data() + start, at_);
+    if (style_ == JsonStyle::kUntagged || !NeedsTag(type, branch, value)) return;
+    scratch_.append("{\"").append(BranchName(*type.branches[branch])).append("\":").append(value) +=
+        '}';
+    at_ -= value.size();
+    FlushScratch();
+  }
+
+  size_t size() const { return at_ - json_.data(); }
   bool is_full() const { return size() > kDecodedBytesMax; }
 
   std::string Finish() && {
@@ -152,8 +168,7 @@ class JsonOutput {
     end_ = json_.data() + json_.size();
   }
 
-  size_t size() const { return at_ - json_.data(); }
-
+  const JsonStyle style_;
   std::string json_;
   char* at_ = json_.data();
   char* end_ = at_;
@@ -189,6 +204,9 @@ class Decoder {
   // It is inlined into the loops over fields and items, so that only containers cost a call.
   [[gnu::always_inline]] bool ReadValue(const Node& declared) {
     const Node* node = &declared;
+    if constexpr (std::is_same_v<Output, JsonOutput>) {
+      if (!declared.tagged_branches.empty()) return ReadAmbiguous(declared);
+    }
     if (node->kind == Kind::kUnion && !ReadBranch(node)) return false;
     switch (node->kind) {
       case Kind::kNull:
@@ -197,9 +215,9 @@ class Decoder {
       case Kind::kBoolean:
         return ReadBoolean();
       case Kind::kInt:
-        return ReadInteger<int32_t>();
+        return ReadInteger<int32_t>(*node);
       case Kind::kLong:
-        return ReadInteger<int64_t>();
+        return ReadInteger<int64_t>(*node);
       case Kind::kFloat:
         return ReadFloating<float>();
       case Kind::kDouble:
@@ -222,6 +240,16 @@ class Decoder {
     }
     // The parser rejects a union directly within a union.
     std::unreachable();
+  }
+
+  [[gnu::noinline]] bool ReadAmbiguous(const Node& type) {
+    int32_t index = 0;
+    if (!ReadVarint(index)) return false;
+    if (static_cast<size_t>(index) >= type.branches.size()) return Fail(Fault::kBadBranch, index);
+    const size_t start = output_.size();
+    if (!ReadValue(*type.branches[index])) return false;
+    output_.Tag(type, index, start);
+    return true;
   }
 
   bool ReadBranch(const Node*& node) {
@@ -299,10 +327,10 @@ class Decoder {
   }
 
   template <class T>
-  bool ReadInteger() {
+  bool ReadInteger(const Node& type) {
     T value = 0;
     if (!ReadVarint(value)) return false;
-    output_.Integer(value);
+    output_.Integer(value, type);
     return true;
   }
 
@@ -410,8 +438,8 @@ Checked<void> ValidatePayload(const Node& root, std::string_view payload) {
   return Decoder(payload, output).Run(root);
 }
 
-Checked<std::string> DecodePayload(const Node& root, std::string_view payload) {
-  JsonOutput output(std::min(3 * payload.size(), kDecodedBytesMax));
+Checked<std::string> DecodePayload(const Node& root, std::string_view payload, JsonStyle style) {
+  JsonOutput output(std::min(3 * payload.size(), kDecodedBytesMax), style);
   if (auto read = Decoder(payload, output).Run(root); !read) return std::unexpected(read.error());
   return std::move(output).Finish();
 }

@@ -8,6 +8,7 @@
 
 #include "common/schema/avro/node.h"
 #include "common/schema/problem.h"
+#include "common/schema/schema.h"
 
 namespace weir::schema::avro {
 
@@ -18,8 +19,9 @@ namespace weir::schema::avro {
 // If `root` is bytes, the whole payload is its value, as Confluent's serializers write it.
 Checked<void> ValidatePayload(const Node& root, std::string_view payload);
 
-// A union is its value alone, an enum its symbol, and a decimal an exact number. Other logical
-// types are their underlying values. json_scalars.h has the form of bytes, fixed and floats.
-Checked<std::string> DecodePayload(const Node& root, std::string_view payload);
+// A union is as union_tags.h says, an enum its symbol, and a decimal an exact number. Other logical
+// types are their underlying values, unless the style asks for ISO times. json_scalars.h has the
+// form of bytes, fixed and floats.
+Checked<std::string> DecodePayload(const Node& root, std::string_view payload, JsonStyle style);
 
 }  // namespace weir::schema::avro

@@ -55,12 +55,21 @@ std::vector<Choice> ListChoices(const JsonValue& value, const Node& type, Spelli
   for (size_t i = 0; i < type.branches.size(); ++i) {
     if (HasShapeOf(value, *type.branches[i])) plain.push_back({i, &value, spelling});
   }
-  if (spelling != Spelling::kLenient) return plain;
+  if (spelling == Spelling::kDefault) return plain;
+  if (value.is_string()) {
+    std::ranges::sort(plain, {}, [&](const Choice& each) {
+      return std::pair(type.branches[each.branch]->time != nullptr, each.branch);
+    });
+  }
   const std::optional<size_t> wrapped = FindWrappedBranch(value, type);
   if (plain.size() <= 1 && !wrapped) return plain;
-
   std::vector<Choice> choices;
+  if (wrapped && !type.tagged_branches.empty() &&
+      BranchName(*type.branches[*wrapped]) == value.children()[0].name) {
+    choices.push_back({*wrapped, value.children().data(), spelling});
+  }
   for (const Choice& choice : plain) choices.push_back({choice.branch, &value, Spelling::kExact});
+  if (spelling == Spelling::kExact) return choices;
   if (wrapped) choices.push_back({*wrapped, &value.children()[0], spelling});
   const auto is_float = [&](const Choice& c) {
     return type.branches[c.branch]->kind == Kind::kFloat;

@@ -121,7 +121,8 @@ TEST(AvroEncoder, SaysWhereAndWhyAValueDoesNotFit) {
       {Decimal(30, 2), "'12.50'",
        "the string '12.50' would be read as the bytes of a decimal; write the number without "
        "quotes"},
-      {"'int'", "1 2", "line 1, column 3: this is not valid JSON; check the commas, brackets and double quotes"},
+      {"'int'", "1 2",
+       "line 1, column 3: this is not valid JSON; check the commas, brackets and double quotes"},
   });
 }
 
@@ -135,7 +136,7 @@ TEST(AvroEncoder, DoesNotSearchNestedUnionsAgain) {
   const std::string json = Json(Repeated("{'n':", 40) + "null" + Repeated(",'x':5000000000}", 40));
   const Checked<Encoded> encoded = schema->Encode(json, "");
   ASSERT_EQ(ProblemOf(encoded), "no problem");
-  EXPECT_EQ(schema->Decode(encoded->payload, {}).value(), json);
+  EXPECT_EQ(schema->Decode(encoded->payload, {}, JsonStyle::kUntagged).value(), json);
 }
 
 TEST(AvroEncoder, BoundsDepthStepsAndSize) {

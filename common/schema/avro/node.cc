@@ -42,8 +42,8 @@ const Field* Node::FindField(std::string_view name) const {
 
 size_t Node::memory_bytes() const {
   size_t bytes = sizeof(Node) + kAllocationOverheadBytes + AnnotationBytes(*this) +
-                 HeapBytes(branches) + HeapBytes(fields) + HeapBytes(fields_by_name) +
-                 HeapBytes(full_name) + HeapBytes(default_symbol);
+                 HeapBytes(branches) + HeapBytes(tagged_branches) + HeapBytes(fields) +
+                 HeapBytes(fields_by_name) + HeapBytes(full_name) + HeapBytes(default_symbol);
   for (const Field& field : fields) {
     bytes += AnnotationBytes(field) + HeapBytes(field.name) + HeapBytes(field.default_value);
   }

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/schema/avro/logical_time.h"
+
 namespace weir::schema::avro {
 
 enum class Kind : uint8_t {
@@ -59,6 +61,9 @@ struct Node {
   // The type of an array's items or a map's values.
   const Node* element = nullptr;
   std::vector<const Node*> branches;
+  // Whether JSON always names each branch. It is empty unless the union is ambiguous.
+  std::vector<uint8_t> tagged_branches;
+  const LogicalTime* time = nullptr;
   // A record's fields, or an enum's symbols.
   std::vector<Field> fields;
   // Invariant: the indexes of `fields`, ordered by name.

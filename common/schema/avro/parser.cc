@@ -14,6 +14,7 @@
 #include "common/schema/avro/limits.h"
 #include "common/schema/avro/names.h"
 #include "common/schema/avro/printer.h"
+#include "common/schema/avro/union_tags.h"
 
 namespace weir::schema::avro {
 namespace {
@@ -45,6 +46,7 @@ class Parser {
     if (!graph_.root || !CheckAllAreDefined() || !CheckRepetitions()) {
       return std::unexpected(problem_);
     }
+    for (const auto& node : graph_.nodes) ChooseTaggedBranches(*node);
     return std::move(graph_);
   }
 

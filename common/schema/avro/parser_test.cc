@@ -179,7 +179,8 @@ TEST(AvroParser, PrintsReferencedTypesByNameAndKeepsThemAlive) {
   }
   EXPECT_EQ(events->Text(), Json("['shop.Order','pay.Money']"));
   EXPECT_EQ(events->RecordName({}), "");
-  EXPECT_EQ(events->Decode(std::string("\0\4", 2), {}).value(), Json("{'total':{'cents':2}}"));
+  EXPECT_EQ(events->Decode(std::string("\0\4", 2), {}).value(),
+            Json("{'shop.Order':{'total':{'cents':2}}}"));
 }
 
 TEST(AvroParser, RejectsReferencesThatDisagree) {
@@ -211,7 +212,8 @@ TEST(AvroParser, BoundsNesting) {
     chain += Record("R" + std::to_string(i), "{'name':'f','type':'" + next + "'}") + ",";
   }
   EXPECT_EQ(Refusal(chain + Record("R1000", "") + "]"),
-            "over limit: with each type defined where it is first used, JSON may have at most 200 levels of nesting");
+            "over limit: with each type defined where it is first used, JSON may have at most 200 "
+            "levels of nesting");
 }
 
 TEST(AvroParser, BoundsNames) {

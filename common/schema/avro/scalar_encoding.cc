@@ -91,6 +91,8 @@ Misfit EncodeBytes(const JsonValue& value, const Node& type, Spelling spelling, 
 
 std::string HowToWrite(const Node& type) {
   if (type.is_decimal()) return "write a number";
+  if (type.time != nullptr)
+    return "write a whole number, or a string such as " + Quoted(type.time->Format(1).value_or(""));
   switch (type.kind) {
     case Kind::kNull:
       return "write null";
@@ -141,7 +143,7 @@ bool HasShapeOf(const JsonValue& value, const Node& type) {
       return value.is_boolean();
     case Kind::kInt:
     case Kind::kLong:
-      return value.is_number();
+      return value.is_number() || (value.is_string() && type.time != nullptr);
     case Kind::kFloat:
     case Kind::kDouble:
       return value.is_number() || (value.is_string() && NonFiniteValue(value.text()));
@@ -163,6 +165,12 @@ bool HasShapeOf(const JsonValue& value, const Node& type) {
 }
 
 Misfit EncodeScalar(const JsonValue& value, const Node& type, Spelling spelling, std::string& out) {
+  if (type.time != nullptr && value.is_string()) {
+    const std::optional<int64_t> number = type.time->Parse(value.text());
+    if (!number) return Misfit::kWrongType;
+    codec::AppendVarlong(*number, &out);
+    return Misfit::kNone;
+  }
   switch (type.kind) {
     case Kind::kBoolean:
       out.push_back(value.is_true() ? 1 : 0);

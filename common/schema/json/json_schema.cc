@@ -59,7 +59,8 @@ class JsonSchema final : public Schema {
   }
 
   // An invalid record is shown too, because that is the one that somebody has to look at.
-  Checked<std::string> Decode(std::string_view payload, MessageIndexes) const override {
+  Checked<std::string> DecodeAs(JsonStyle, std::string_view payload,
+                                MessageIndexes) const override {
     return json::Compact(payload);
   }
 

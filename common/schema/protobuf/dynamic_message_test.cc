@@ -144,11 +144,15 @@ int ExpectAgreement(std::string_view text, int payloads) {
     if (!json || message == nullptr) continue;
     ++valid;
     // libprotobuf has merged the occurrences, and dropped what does not count.
-    EXPECT_EQ(*json, judge.schema().Decode(message->SerializeAsString(), {}).value())
+    // It also rewrites unknown fields, which this style leaves out.
+    const auto declared = [&](const std::string& bytes) {
+      return judge.schema().Decode(bytes, {}, JsonStyle::kUntagged).value();
+    };
+    EXPECT_EQ(declared(payload), declared(message->SerializeAsString()))
         << testing::PrintToString(payload);
     const std::unique_ptr<pb::Message> again =
         judge.Parse(judge.schema().Encode(*json, "").value().payload);
-    EXPECT_EQ(*json, judge.schema().Decode(again->SerializeAsString(), {}).value());
+    EXPECT_EQ(declared(payload), declared(again->SerializeAsString()));
   }
   return valid;
 }

@@ -182,7 +182,7 @@ TEST(ProtobufPayload, DecodesWhatStandardJsonCannotSay) {
        }) {
     EXPECT_EQ(RoundTrip(Events(), json), json);
   }
-  EXPECT_THAT(JsonOf(Records(), "\x08\x01\x12\x02x\xFF"), HasSubstr("\"name\":\"x\xEF\xBF\xBD\""));
+  EXPECT_THAT(JsonOf(Records(), "\x08\x01\x12\x02x\xFF"), HasSubstr(R"("name":{"@value":"eP8="})"));
 }
 
 TEST(ProtobufPayload, BoundsTheJsonOfManyEmptyMessages) {

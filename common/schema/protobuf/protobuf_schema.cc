@@ -14,6 +14,7 @@
 #include "common/schema/protobuf/payload/json_decoder.h"
 #include "common/schema/protobuf/payload/json_encoder.h"
 #include "common/schema/protobuf/payload/legible.h"
+#include "common/schema/protobuf/payload/message_choice.h"
 #include "common/schema/protobuf/payload/validator.h"
 #include "common/schema/protobuf/source/linker.h"
 #include "common/schema/protobuf/source/source_printer.h"
@@ -76,14 +77,25 @@ class ProtobufSchema final : public Schema {
     return ValidatePayload(file_.types, indexes, payload);
   }
 
-  Checked<std::string> Decode(std::string_view payload, MessageIndexes indexes) const override {
-    const Checked<const MessageType*> type = file_.types.Resolve(indexes);
+  Checked<std::string> DecodeAs(JsonStyle style, std::string_view payload,
+                                MessageIndexes indexes) const override {
+    const Checked<const MessageType*> type = style == JsonStyle::kUntagged
+                                                 ? file_.types.Resolve(indexes)
+                                                 : ChooseMessage(file_.types, indexes, payload);
     if (!type) return std::unexpected(type.error());
-    return DecodeMessage(file_.types, **type, payload);
+    return DecodeMessage(file_.types, **type, payload, style);
   }
 
   Checked<Encoded> Encode(std::string_view json, std::string_view message) const override {
-    const Checked<const MessageType*> type = FindOwnMessage(message);
+    Checked<const MessageType*> type = FindOwnMessage(message);
+    const bool may_be_named = type && (*type)->well_known == WellKnown::kNone;
+    if (const std::string name = may_be_named ? MessageNamedIn(file_.types, json) : "";
+        !name.empty()) {
+      const MessageType* chosen = *std::exchange(type, FindOwnMessage(name));
+      if (type && !message.empty() && *type != chosen)
+        return Reject("@type", "the record is not a " + Legible(chosen->name),
+                      "name its message only once");
+    }
     if (!type) return std::unexpected(type.error());
     Checked<std::string> payload = EncodeMessage(file_.types, **type, json);
     if (!payload) return std::unexpected(payload.error());

@@ -189,12 +189,14 @@ class Restoration {
   Answer<void> RestoreRoute(Record record) {
     if (command_.records.size() > 1) return RefuseRecord("a route needs a request of its own");
     if (draft_.image().routes.Contains(record.route().name())) return {};
-    if (record.route().pattern_version() > 1 && !metadata::HasLosslessLevel(draft_.image())) {
-      return RefuseRecord("its routes need level 8; run weir cluster upgrade first");
-    }
-    if (record.route().pattern_version() > 2 &&
-        !metadata::RequireLevel(draft_.image(), metadata::kSchemasLevel, "schemas")) {
-      return RefuseRecord("its routes need level 10; run weir cluster upgrade first");
+    for (const auto [version, level] : {std::pair(2, metadata::kLosslessLevel),
+                                        {3, metadata::kSchemasLevel},
+                                        {4, metadata::kSchemaContextsLevel}}) {
+      if (record.route().pattern_version() < version ||
+          metadata::RequireLevel(draft_.image(), level, ""))
+        continue;
+      return RefuseRecord("its routes need level " + std::to_string(level) +
+                          "; run weir cluster upgrade first");
     }
     // New records will take the offsets that the restore leaves out.
     record.mutable_route()->clear_skips();

@@ -12,6 +12,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/records/routed_batch.h"
 #include "common/security/identity.h"
+#include "storage/features/routes/core/record_matcher.h"
 #include "storage/features/routes/partition_router.h"
 
 namespace weir::route {
@@ -198,16 +199,18 @@ void ShardRoutes::Assign(Entry& entry, const PartitionId& source) {
   }
   if (!epoch) return;
   const metadata::Route& route = *image().routes.Find(entry.name);
-  Assignment assignment{.shard = shard_,
-                        .client = client_.As(PrincipalOf(route.owner)),
-                        .budget = &budget_,
-                        .route = route.name,
-                        .route_created_in = route.created_in,
-                        .source = source,
-                        .epoch = *epoch,
-                        .reader = {.caller = PrincipalOf(route.owner).caller,
-                                   .topic = route.source,
-                                   .needs_certainty = true}};
+  Assignment assignment{
+      .shard = shard_,
+      .client = client_.As(PrincipalOf(route.owner)),
+      .budget = &budget_,
+      .route = route.name,
+      .route_created_in = route.created_in,
+      .source = source,
+      .epoch = *epoch,
+      .reader = {.caller = PrincipalOf(route.owner).caller,
+                 .topic = route.source,
+                 .needs_certainty = true,
+                 .style = JsonStyleOf(static_cast<pattern::Version>(route.pattern_version))}};
   entry.routers.try_emplace(source, std::move(assignment), entry.status,
                             FirstCheckpoint(route, source));
   if (!std::exchange(entry.is_compiling, true)) Compile(entry);

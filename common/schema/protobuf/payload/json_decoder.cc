@@ -14,6 +14,7 @@
 #include "common/schema/protobuf/payload/validator.h"
 #include "common/schema/time_text.h"
 #include "common/security/sasl/base64.h"
+#include "common/text/utf8.h"
 
 namespace weir::schema::protobuf {
 namespace {
@@ -49,7 +50,8 @@ std::string MapKeyText(const Field& key, Occurrences value) {
 // because the defaults of a large message make it far longer than the payload.
 class JsonDecoder {
  public:
-  explicit JsonDecoder(const TypeTable& table) : table_(table) {}
+  JsonDecoder(const TypeTable& table, JsonStyle style)
+      : table_(table), is_exact_(style != JsonStyle::kUntagged) {}
 
   void WriteMessage(const MessageType& type, Occurrences parts, int depth);
   bool is_full() const { return out_.size() > kDecodedBytesMax; }
@@ -69,6 +71,7 @@ class JsonDecoder {
   void WriteComma();
 
   const TypeTable& table_;
+  const bool is_exact_;
   std::string out_;
 };
 
@@ -76,6 +79,10 @@ void JsonDecoder::WriteMessage(const MessageType& type, Occurrences parts, int d
   const MessageView view(type, parts);
   if (WriteWellKnown(type, view, depth)) return;
   out_ += '{';
+  if (is_exact_ && depth == 0 && &type != table_.top_level.all.front()) {
+    out_ += R"("@type":)";
+    WriteQuoted(type.name);
+  }
   WriteMembers(type, view, depth);
   out_ += '}';
 }
@@ -138,6 +145,10 @@ void JsonDecoder::WriteMembers(const MessageType& type, const MessageView& view,
     out_ += ':';
     WriteField(field, values, depth);
   }
+  if (!is_exact_ || view.unknown_fields().empty()) return;
+  WriteComma();
+  out_ += R"("@unknown":)";
+  WriteQuoted(security::EncodeBase64(view.unknown_fields()));
 }
 
 void JsonDecoder::WriteField(const Field& field, Occurrences values, int depth) {
@@ -178,7 +189,10 @@ void JsonDecoder::WriteElement(const Field& field, Occurrences value, int depth)
 void JsonDecoder::WriteScalar(const Field& field, Occurrences value) {
   switch (field.type) {
     case FieldType::kString:
-      return AppendLegibleString(BytesOf(value), out_);
+      if (!is_exact_ || field.is_utf8_checked || IsUtf8(BytesOf(value)))
+        return AppendLegibleString(BytesOf(value), out_);
+      out_ += R"({"@value":")" + security::EncodeBase64(BytesOf(value)) + "\"}";
+      return;
     case FieldType::kBytes:
       return WriteQuoted(security::EncodeBase64(BytesOf(value)));
     case FieldType::kEnum:
@@ -220,10 +234,10 @@ void JsonDecoder::WriteComma() {
 }  // namespace
 
 Checked<std::string> DecodeMessage(const TypeTable& table, const MessageType& type,
-                                   std::string_view payload) {
+                                   std::string_view payload, JsonStyle style) {
   if (auto valid = ValidateMessage(type, payload); !valid) return std::unexpected(valid.error());
   if (payload.size() <= kDecodedBytesMax) {
-    JsonDecoder decoder(table);
+    JsonDecoder decoder(table, style);
     const Occurrence whole = Occurrence::OfBytes(payload);
     decoder.WriteMessage(type, {&whole, 1}, 0);
     if (!decoder.is_full()) return decoder.Take();

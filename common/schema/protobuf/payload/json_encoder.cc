@@ -145,6 +145,9 @@ class JsonEncoder {
   JsonEncoder(const TypeTable& table, std::string_view json) : table_(table), reader_(json) {}
 
   Checked<std::string> Encode(const MessageType& type);
+  std::string TypeName() {
+    return reader_.Next() == Token::kObject ? PeekMember("@type").value_or("") : "";
+  }
 
  private:
   bool ReadMessage(const MessageType& type, Token token, int depth, std::string& out);
@@ -152,7 +155,7 @@ class JsonEncoder {
   bool ReadAny(int depth, std::string& out);
   bool ReadPacked(const MessageType& type, int depth, std::string& out);
   bool ReadAnyValue(std::string_view member, const MessageType* type, int depth, std::string& out);
-  bool ReadMembers(const MessageType& type, bool is_in_any, int depth, std::string& out);
+  bool ReadMembers(const MessageType& type, bool has_type, int depth, std::string& out);
   bool ReadField(const Field& field, Token token, int depth, std::string& out);
   bool ReadArray(const Field& field, int depth, std::string& out);
   bool ReadMap(const Field& field, int depth, std::string& out);
@@ -175,11 +178,16 @@ class JsonEncoder {
   pattern::JsonReader reader_;
   std::string buffer_;
   Problem problem_;
+  bool has_raw_bytes_ = false;
 };
 
 Checked<std::string> JsonEncoder::Encode(const MessageType& type) {
   std::string payload;
-  if (ReadMessage(type, reader_.Next(), 0, payload)) return payload;
+  if (ReadMessage(type, reader_.Next(), 0, payload)) {
+    const Checked<void> valid = has_raw_bytes_ ? ValidateMessage(type, payload) : Checked<void>();
+    if (!valid) return std::unexpected(valid.error());
+    return payload;
+  }
   problem_.path = ShortenedPath(std::string(type.short_name()) + problem_.path);
   return std::unexpected(problem_);
 }
@@ -192,7 +200,7 @@ bool JsonEncoder::ReadMessage(const MessageType& type, Token token, int depth, s
   const bool has_string = kind != WellKnown::kNone && kind != WellKnown::kAny;
   if (has_string && token == Token::kString) return ReadWellKnownString(type, out);
   if (token != Token::kObject) return FailExpecting(has_string ? "a string" : "an object", token);
-  return kind == WellKnown::kAny ? ReadAny(depth, out) : ReadMembers(type, false, depth, out);
+  return kind == WellKnown::kAny ? ReadAny(depth, out) : ReadMembers(type, depth == 0, depth, out);
 }
 
 bool JsonEncoder::ReadWellKnownString(const MessageType& type, std::string& out) {
@@ -256,12 +264,20 @@ bool JsonEncoder::ReadAnyValue(std::string_view member, const MessageType* type,
   return true;
 }
 
-bool JsonEncoder::ReadMembers(const MessageType& type, bool is_in_any, int depth,
-                              std::string& out) {
+bool JsonEncoder::ReadMembers(const MessageType& type, bool has_type, int depth, std::string& out) {
   EncodedFields fields;
+  std::string unknown;
   while (reader_.Next() == Token::kName) {
-    if (is_in_any && text() == "@type") {
+    if (has_type && text() == "@type") {
       reader_.SkipValue(reader_.Next());
+      continue;
+    }
+    if (text() == "@unknown") {
+      const Token token = reader_.Next();
+      const auto bytes = token == Token::kString ? ParseBase64(text()) : std::nullopt;
+      if (!bytes) return FailExpecting("a string in base64", token);
+      unknown = *bytes;
+      has_raw_bytes_ = true;
       continue;
     }
     const Field* field = type.FindByName(text());
@@ -271,7 +287,9 @@ bool JsonEncoder::ReadMembers(const MessageType& type, bool is_in_any, int depth
     if (fields.contains(field)) return Fail("the field is given twice") || InField(*field);
     if (!ReadField(*field, token, depth, fields[field])) return InField(*field);
   }
-  return Assemble(type, fields, out);
+  if (!Assemble(type, fields, out)) return false;
+  out += unknown;
+  return true;
 }
 
 bool JsonEncoder::Assemble(const MessageType& type, const EncodedFields& fields, std::string& out) {
@@ -356,6 +374,13 @@ bool JsonEncoder::ReadElement(const Field& field, Token token, int depth, std::s
 }
 
 bool JsonEncoder::ReadScalar(const Field& field, Token token, std::string& out) {
+  if (field.type == FieldType::kString && !field.is_utf8_checked && token == Token::kObject &&
+      PeekMember("@value")) {
+    std::string bytes;
+    if (!ReadAnyValue("@value", nullptr, 0, bytes)) return false;
+    AppendLengthDelimited(field.number, bytes, out);
+    return true;
+  }
   if (!field.is_numeric()) {
     const std::optional<std::string> bytes = ParseDelimited(field, token, text());
     if (!bytes) return FailExpecting(Expectation(field), token);
@@ -418,6 +443,10 @@ bool JsonEncoder::InElement(std::string_view subscript) {
 }
 
 }  // namespace
+
+std::string MessageNamedIn(const TypeTable& table, std::string_view json) {
+  return JsonEncoder(table, pattern::WithoutByteOrderMark(json)).TypeName();
+}
 
 Checked<std::string> EncodeMessage(const TypeTable& table, const MessageType& type,
                                    std::string_view json) {

@@ -15,4 +15,7 @@ namespace weir::schema::protobuf {
 Checked<std::string> EncodeMessage(const TypeTable& table, const MessageType& type,
                                    std::string_view json);
 
+// The member "@type" of the outermost object. Empty if there is none.
+std::string MessageNamedIn(const TypeTable& table, std::string_view json);
+
 }  // namespace weir::schema::protobuf

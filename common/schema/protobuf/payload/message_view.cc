@@ -18,11 +18,13 @@ MessageView::MessageView(const MessageType& type, Occurrences parts) {
   int oneof_members = 0;
   for (const Occurrence& part : parts) {
     for (std::string_view rest = part.bytes(); !rest.empty();) {
+      const std::string_view before = rest;
       const WireField wire = TakeField(rest);
       const Field* field = type.FindByTag(wire.tag);
       const bool is_number = wire.bytes.data() == nullptr;
       if (field == nullptr || (is_number && !field->Admits(wire.bits))) {
         unknown_number_ = NumberOf(wire.tag);
+        unknown_fields_ += before.substr(0, before.size() - rest.size());
         continue;
       }
       occurrences_.push_back({field, is_number ? wire.bits : wire.bytes.size(), wire.bytes.data(),

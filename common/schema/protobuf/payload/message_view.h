@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -46,12 +47,15 @@ class MessageView {
   Occurrences all() const { return occurrences_; }
   // The number of a field that the view left out because the message does not declare it so.
   std::optional<uint32_t> unknown_number() const { return unknown_number_; }
+  // Those fields as they are on the wire.
+  const std::string& unknown_fields() const { return unknown_fields_; }
 
  private:
   void DropReplacedOneofMembers();
 
   std::vector<Occurrence> occurrences_;
   std::optional<uint32_t> unknown_number_;
+  std::string unknown_fields_;
 };
 
 // Removes the occurrences of the first field from `rest`, which is not empty.

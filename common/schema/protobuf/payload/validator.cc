@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/schema/protobuf/payload/legible.h"
+#include "common/schema/protobuf/payload/message_choice.h"
 #include "common/schema/protobuf/payload/message_view.h"
 
 namespace weir::schema::protobuf {
@@ -212,7 +213,8 @@ std::optional<std::string> FindMissingField(const MessageType& type, Occurrences
 
 Checked<void> ValidatePayload(const TypeTable& table, MessageIndexes indexes,
                               std::string_view payload) {
-  const Checked<const MessageType*> type = table.Resolve(indexes);
+  const Checked<const MessageType*> type =
+      indexes.size() < 2 ? table.Resolve(indexes) : ChooseMessage(table, indexes, payload);
   if (!type) return std::unexpected(type.error());
   return ValidateMessage(**type, payload);
 }

@@ -157,7 +157,10 @@ Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller
 
   const auto slot = routes.client().reads().Acquire();
   if (!slot) co_return std::unexpected(slot.error());
-  storage::TopicReader reader{.caller = std::move(caller), .topic = topic};
+  storage::TopicReader reader{
+      .caller = std::move(caller),
+      .topic = topic,
+      .style = route::JsonStyleOf(static_cast<pattern::Version>(route.pattern_version))};
   auto response = co_await TryOnWorker(routes, std::move(reader), route, records);
   if (response) *response->mutable_unavailable() = std::move(unavailable);
   co_return response;

@@ -28,6 +28,7 @@ RecordMatcher::Verdict RecordMatcher::Evaluate(const records::Record& record,
   for (const schema::DecodedField* field : {value, key}) {
     if (field != nullptr && field->status == Status::kDenied) return {match, field};
   }
+  if (value != nullptr && value->status == Status::kUndecidable) return {match, nullptr, value};
   if (value == nullptr || value->status != Status::kOverLimit) return {match};
   over_limit_ = match;
   over_limit_.exceeds_limit = true;

@@ -11,6 +11,11 @@ namespace weir::route {
 // Whether such patterns can see a difference that decoding makes.
 bool NeedsDecoding(const pattern::RuleSet& rules, pattern::Version version);
 
+inline schema::JsonStyle JsonStyleOf(pattern::Version version) {
+  return version == pattern::Version::kSchemas ? schema::JsonStyle::kUntagged
+                                               : schema::JsonStyle::kExact;
+}
+
 class RecordMatcher {
  public:
   struct Verdict {
@@ -18,6 +23,8 @@ class RecordMatcher {
     // A schema that the patterns need and the reader may not read. `match` then treats the value as
     // invalid, and the key as bytes.
     const schema::DecodedField* denied = nullptr;
+    // The value may be valid, but cannot be decoded.
+    const schema::DecodedField* undecidable = nullptr;
   };
 
   RecordMatcher(const pattern::RuleSet& rules, pattern::Version version);

@@ -174,12 +174,16 @@ std::string_view Selector::BodyOf(RecordScanner& scanner, size_t bytes) {
 bool Selector::AddRecord(std::string_view body) {
   if (!ParseBody(body, record_)) return SkipOrHold("has more than 10,000 headers, or is malformed");
   schema::DecodedRecord decoded(record_, decoder_);
-  const auto [match, denied] = matcher_.Evaluate(record_, decoded, JsonSupport());
+  const auto [match, denied, undecidable] = matcher_.Evaluate(record_, decoded, JsonSupport());
   scanned_bytes_ += decoded.cost_bytes();
   // As an invalid record, its target would depend on when each node learns of an ACL.
   if (denied != nullptr) {
     return SkipOrHold("has the schema " + std::to_string(denied->schema_id) +
                       ", and the route's owner needs READ on a subject that has it");
+  }
+  if (undecidable != nullptr && !plan_.invalid_target) {
+    return SkipOrHold("cannot be decoded, and the route has no invalid target: " +
+                      undecidable->error);
   }
   if (match.exceeds_limit && !plan_.invalid_target) {
     return SkipOrHold("exceeds the limits of matching, and the route has no invalid target");

@@ -60,7 +60,7 @@ host::Task<RegistryDecoding::DecoderPtr> RegistryDecoding::RunOnce(host::Work* w
                                                                    std::set<SchemaKey> denied) {
   const ParsedSchemas before = registry_.parsed();
   auto decoder = std::make_shared<SnapshotDecoder>(registry_.state(), before, reader_.topic,
-                                                   std::move(denied));
+                                                   reader_.style, std::move(denied));
   auto run = [job, decoder] {
     (*job)(*decoder);
     return true;

@@ -12,23 +12,28 @@ using schema::DecodedField;
 // They are held outside the memory limit of ParsedSchemas.
 constexpr size_t kFoundSchemasMax = 32;
 
-schema::Checked<std::string> JsonOf(const schema::Frame& frame, const schema::Schema& by) {
+schema::Checked<std::string> JsonOf(const schema::Frame& frame, const schema::Schema& by,
+                                    schema::JsonStyle style) {
   const auto body = schema::BodyOf(frame, by.format());
   if (!body) return std::unexpected(body.error());
   // Otherwise a few bytes could expand to megabytes before they fail, which no budget would count.
-  // JSON does not expand, and is shown even if it breaks its schema.
-  if (by.format() != schema::Format::kJson) {
+  // JSON does not expand, and is shown even if it breaks its schema. Protobuf's decoder validates
+  // first.
+  if (by.format() == schema::Format::kAvro) {
     const auto valid = by.Validate(body->payload, body->indexes);
     if (!valid) return std::unexpected(valid.error());
   }
-  return by.Decode(body->payload, body->indexes);
+  return by.Decode(body->payload, body->indexes, style);
 }
 
 }  // namespace
 
 SnapshotDecoder::SnapshotDecoder(State state, ParsedSchemas parsed, std::string_view topic,
-                                 std::set<SchemaKey> denied)
-    : state_(std::move(state)), parsed_(std::move(parsed)), denied_(std::move(denied)) {
+                                 schema::JsonStyle style, std::set<SchemaKey> denied)
+    : state_(std::move(state)),
+      parsed_(std::move(parsed)),
+      style_(style),
+      denied_(std::move(denied)) {
   if (topic.empty()) return;
   for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue}) {
     subjects_[std::to_underlying(part)] = Unaliased(state_, schema::DefaultSubjectOf(topic, part));
@@ -41,9 +46,10 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
   if (found == nullptr) return std::nullopt;
   const int32_t id = found->id;
   if (!found->schema) {
-    return DecodedField{.status = kInvalid,
-                        .schema_id = id,
-                        .error = "the schema is not valid: " + found->schema.error().ToString()};
+    return DecodedField{
+        .status = kUndecidable,
+        .schema_id = id,
+        .error = "Weir cannot parse the schema: " + found->schema.error().ToString()};
   }
   const schema::Schema* by = found->schema->get();
   if (by == nullptr) {
@@ -53,9 +59,11 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
         .error = "decoding needs READ on a subject that has the schema " + std::to_string(id)};
   }
   const std::string_view type = schema::NameOf(by->format());
-  auto json = JsonOf(frame, *by);
+  auto json = JsonOf(frame, *by, style_);
   if (json) return DecodedField{.schema_id = id, .type = type, .json = *std::move(json)};
-  return DecodedField{.status = json.error().is_over_limit ? kOverLimit : kInvalid,
+  return DecodedField{.status = json.error().is_over_limit    ? kOverLimit
+                                : json.error().is_undecidable ? kUndecidable
+                                                              : kInvalid,
                       .schema_id = id,
                       .type = type,
                       .error = json.error().ToString()};

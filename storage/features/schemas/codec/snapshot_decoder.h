@@ -21,7 +21,7 @@ class SnapshotDecoder final : public schema::FieldDecoder {
  public:
   // It does not use the `denied` schemas.
   SnapshotDecoder(State state, ParsedSchemas parsed, std::string_view topic,
-                  std::set<SchemaKey> denied);
+                  schema::JsonStyle style, std::set<SchemaKey> denied);
 
   std::optional<schema::DecodedField> Decode(const schema::Frame& frame,
                                              schema::Part part) override;
@@ -48,6 +48,7 @@ class SnapshotDecoder final : public schema::FieldDecoder {
   const State state_;
   ParsedSchemas parsed_;
   std::array<std::string, 2> subjects_;
+  const schema::JsonStyle style_;
   const std::set<SchemaKey> denied_;
   std::map<std::pair<schema::Part, schema::SchemaId>, Found> found_;
   std::set<SchemaKey> named_;
