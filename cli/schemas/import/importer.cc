@@ -31,6 +31,7 @@ void ClearSetting(admin::SchemaSettings& settings, const std::string& key) {
 host::Task<ImportReport> Importer::Run() {
   for (const schema::ImportConflict& each : copy_.unreadable) Report(each);
   co_await ListTarget();
+  if (!is_dry_run_) co_await ReserveIds();
   const std::vector<schema::SubjectVersion> order = schema::InDependencyOrder(copy_);
   ProgressBar bar(is_dry_run_ ? "Checking" : "Importing");
   for (size_t i = 0; i < order.size() && !report_.failure; ++i) {
@@ -46,6 +47,16 @@ host::Task<ImportReport> Importer::Run() {
     co_await CopySettings(at->first, at->second);
   }
   co_return report_;
+}
+
+host::Task<void> Importer::ReserveIds() {
+  for (const auto& [context, max_id] : copy_.max_ids) {
+    if (report_.failure) break;
+    const auto request = schema::ReservationOf(context, max_id);
+    const auto reserved = co_await Ask<admin::UpdateSchemaSettingsResponse>(
+        cluster_, "Schemas/UpdateSchemaSettings", request);
+    if (!reserved) Report({.subject = request.subject()}, reserved.error());
+  }
 }
 
 host::Task<void> Importer::ListTarget() {

@@ -41,6 +41,7 @@ class Importer {
   using Settings = weir::admin::v1::SchemaSettings;
 
   host::Task<void> ListTarget();
+  host::Task<void> ReserveIds();
   // It is null after a failure.
   host::Task<const weir::admin::v1::GetSchemaSettingsResponse*> TargetSettings(std::string scope);
 

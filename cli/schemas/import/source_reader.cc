@@ -51,6 +51,7 @@ class SourceWalk {
       progress(++done, subjects.size());
     }
     ReadReferenced();
+    ReadMaxIds();
     if (failure_) return std::unexpected(*failure_);
     return std::move(copy_);
   }
@@ -217,6 +218,16 @@ class SourceWalk {
       if (tried_.contains(key)) continue;
       if (const auto live = ListLive(key.subject)) ReadVersion(key, !live->contains(key.version));
     }
+  }
+
+  void ReadMaxIds() {
+    for (const auto& [key, version] : copy_.versions) {
+      int32_t& highest = copy_.max_ids[schema::ContextOfSubject(key.subject)];
+      highest = std::max(highest, version.id());
+    }
+    for (auto& [context, id] : copy_.max_ids)
+      id = std::max(id, Get(schema::MaxIdRoute(context, id), schema::ParseMaxId).value_or(0));
+    if (copy_.max_ids.empty()) copy_.max_ids[""] = 0;
   }
 
   static constexpr char kOwnOnly[] = "?defaultToGlobal=false";

@@ -89,6 +89,13 @@ admin::v1::RegisterSchemaRequest RegistrationOf(const SubjectVersion& key,
   return request;
 }
 
+admin::v1::UpdateSchemaSettingsRequest ReservationOf(const std::string& context, int32_t max_id) {
+  admin::v1::UpdateSchemaSettingsRequest request;
+  request.set_subject(QualifiedSubject("", context));
+  request.set_source_max_id(max_id);
+  return request;
+}
+
 RegistryCopy MovedIntoContext(RegistryCopy copy, const std::string& context) {
   if (context.empty()) return copy;
   HandDownSettings(copy);
@@ -104,6 +111,7 @@ RegistryCopy MovedIntoContext(RegistryCopy copy, const std::string& context) {
     if (settings.has_alias()) MoveMention(*settings.mutable_alias(), context);
     moved.settings[MovedSubject(scope, context)] = std::move(settings);
   }
+  for (const auto& [own, id] : copy.max_ids) moved.max_ids[context + own] = id;
   return moved;
 }
 

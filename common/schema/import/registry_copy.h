@@ -38,6 +38,8 @@ struct RegistryCopy {
   std::map<std::string, admin::v1::SchemaSettings> settings;
   // What the source lists, but does not give.
   std::vector<ImportConflict> unreadable;
+  // By context, the highest id that the source has given out, as far as it tells.
+  std::map<std::string, int32_t> max_ids = {};
 };
 
 // It is empty for the default context, and otherwise begins with a dot.
@@ -55,6 +57,9 @@ std::optional<std::string> ObstacleTo(const admin::v1::SchemaVersion& wanted,
 // It keeps the id in any mode, and changes nothing if the target has the version already.
 admin::v1::RegisterSchemaRequest RegistrationOf(const SubjectVersion& key,
                                                 const admin::v1::SchemaVersion& wanted);
+
+// It keeps the target from choosing an id that the source may have used in that context.
+admin::v1::UpdateSchemaSettingsRequest ReservationOf(const std::string& context, int32_t max_id);
 
 // The default context becomes `context`, and any other one is appended to that name, because each
 // has its own ids. The registry's settings become those of these contexts.

@@ -32,6 +32,7 @@ class LocalRegistry {
       std::string subject) = 0;
   virtual host::Task<Answer<void>> Register(admin::v1::RegisterSchemaRequest request) = 0;
   virtual host::Task<Answer<void>> SoftDelete(schema::SubjectVersion key) = 0;
+  virtual host::Task<Answer<void>> ReserveIds(std::string context, int32_t max_id) = 0;
 };
 
 }  // namespace weir::mirror

@@ -111,6 +111,11 @@ host::Task<Answer<void>> SchemaCopier::FindNewIds(std::string context) {
       co_await Get(schema::MaxIdRoute(context, ids.known.value_or(0)), schema::ParseMaxId);
   if (!max_id && !IsConflict(max_id.error())) co_return std::unexpected(max_id.error());
   const int32_t last = max_id.value_or(ids.met.empty() ? ids.checked_to : *ids.met.rbegin());
+  if (last > ids.reserved_to) {
+    const Answer<void> reserved = co_await local_.ReserveIds(context, last);
+    if (!reserved && !IsConflict(reserved.error())) co_return reserved;
+    ids.reserved_to = last;
+  }
   if (int64_t{last} - ids.checked_to - std::ssize(ids.met) > kUnmetIdsMax) {
     ledger_.MarkAllDue();
     ids.checked_to = last;

@@ -117,6 +117,11 @@ class FakeLocal final : public LocalRegistry {
     versions.emplace(SubjectVersion{request.subject(), request.version()}, stored);
     co_return Outcome();
   }
+  host::Task<Answer<void>> ReserveIds(std::string context, int32_t max_id) override {
+    reserved[context] = max_id;
+    co_return Answer<void>();
+  }
+
   host::Task<Answer<void>> SoftDelete(SubjectVersion key) override {
     ++writes;
     if (std::exchange(versions.at(key).is_deleted, true)) co_return NotFound();
@@ -125,6 +130,7 @@ class FakeLocal final : public LocalRegistry {
 
   Versions versions;
   std::string aliased;
+  std::map<std::string, int32_t> reserved;
   int writes = 0;
   // It takes effect, but its response is lost.
   int failing_write = 0;

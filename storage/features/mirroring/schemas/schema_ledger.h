@@ -26,6 +26,8 @@ class SchemaLedger {
     std::set<int32_t> met = {};
     // An id that the source had lately.
     std::optional<int32_t> known = {};
+    // This registry has been told of the ids up to this one.
+    int32_t reserved_to = 0;
   };
 
   // Forgets the subjects that are not listed, and makes the new ones due.

@@ -121,6 +121,13 @@ class OwnRegistry : public LocalRegistry {
     co_return Answer<void>();
   }
 
+  host::Task<Answer<void>> ReserveIds(std::string context, int32_t max_id) override {
+    const auto reserved =
+        co_await Call(v1::Schemas::kUpdateSchemaSettings, schema::ReservationOf(context, max_id));
+    if (!reserved) co_return std::unexpected(reserved.error());
+    co_return Answer<void>();
+  }
+
  private:
   template <class Request, class Response>
   host::Task<Answer<Response>> Call(rpc::Method<Request, Response> method, Request request) {
@@ -156,6 +163,10 @@ class ReadOnlyRegistry final : public OwnRegistry {
     }
     co_return possible;
   }
+  host::Task<Answer<void>> ReserveIds(std::string /*context*/, int32_t /*max_id*/) override {
+    co_return Answer<void>();
+  }
+
   host::Task<Answer<void>> SoftDelete(schema::SubjectVersion /*key*/) override {
     co_return Answer<void>();
   }

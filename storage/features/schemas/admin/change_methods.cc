@@ -21,8 +21,8 @@ Instant WriteDeadline(const Registry& registry) {
 // An import chooses ids, which all subjects of a context share.
 Outcome<void> AuthorizeUpdate(const SubjectAccess& access,
                               const v1::UpdateSchemaSettingsRequest& request) {
-  const bool is_shared =
-      PartsOf(request.subject()).name.empty() || request.settings().mode() == Settings::MODE_IMPORT;
+  const bool is_shared = PartsOf(request.subject()).name.empty() || request.has_source_max_id() ||
+                         request.settings().mode() == Settings::MODE_IMPORT;
   return is_shared ? access.AuthorizeOnCluster(Operation::kAlterConfigs)
                    : access.Authorize(Operation::kAlterConfigs, request.subject());
 }

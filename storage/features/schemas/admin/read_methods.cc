@@ -36,8 +36,9 @@ Call<Response> Delivered(Registry* registry, const host::Caller& caller,
   co_return response;
 }
 
-Outcome<v1::GetSchemaResponse> ReadSchema(const State& state, const SubjectAccess& access,
+Outcome<v1::GetSchemaResponse> ReadSchema(const Registry& registry, const SubjectAccess& access,
                                           const v1::GetSchemaRequest& request) {
+  const State& state = registry.state();
   const Outcome<SchemaKey> key = FindSchema(state, request);
   if (!key) return std::unexpected(key.error());
   if (auto may = access.AuthorizeSchema(state, *key); !may) return std::unexpected(may.error());
@@ -47,8 +48,7 @@ Outcome<v1::GetSchemaResponse> ReadSchema(const State& state, const SubjectAcces
   response.set_guid(schema::GuidText(Digest::Of(stored.guid()).bits));
   response.set_context(key->context.empty() ? "." : key->context);
   *response.mutable_schema() = stored.schema();
-  response.set_max_id(
-      static_cast<int32_t>(std::min<int64_t>(NextIdOf(state, key->context) - 1, INT32_MAX)));
+  response.set_max_id(registry.MaxIdOf(key->context));
   return response;
 }
 
@@ -91,8 +91,8 @@ Call<v1::GetSchemaResponse> GetSchema(Registry* registry, host::Caller caller,
   const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kGetSchema.name);
   // A schema never changes, so a hit needs no refresh. A denial is confirmed like a miss, because
   // the subject that gives the right may be new.
-  auto response = co_await Reading(registry, [&](const State& state) {
-    auto read = ReadSchema(state, access, request);
+  auto response = co_await Reading(registry, [&](const State&) {
+    auto read = ReadSchema(*registry, access, request);
     if (!read && read.error().code == Code::kForbidden) read.error().is_miss = true;
     return read;
   });

@@ -14,6 +14,7 @@
 #include "storage/features/schemas/core/annotations.h"
 #include "storage/features/schemas/core/candidate.h"
 #include "storage/features/schemas/core/digests.h"
+#include "storage/features/schemas/core/foreign_ids.h"
 #include "storage/features/schemas/core/queries.h"
 #include "storage/features/schemas/core/restoration.h"
 #include "storage/features/schemas/core/subject.h"
@@ -150,7 +151,7 @@ Outcome<Decision> DecideRegistration(const State& state, const Command::Register
   Decision decision = Registered(added);
   decision.result.set_is_new(true);
   if (!state.schemas.Contains(added.schema_key())) {
-    const int64_t next_id = std::max(NextIdOf(state, context), int64_t{*id} + 1);
+    const int64_t next_id = std::max(UsedIdsEndOf(state, context), int64_t{*id} + 1);
     decision.records.push_back(NextIdRecord(context, next_id));
     decision.records.push_back(SchemaRecord(added.schema_key(), &command.schema()));
   }
@@ -293,6 +294,21 @@ Outcome<Decision> DecideAny(const State& state, const Command& command,
   return Decision();
 }
 
+std::vector<Record> SkipForeignIds(const State& state, const Command& command,
+                                   const DecisionLimits& limits) {
+  const auto skip = [&](const std::string& subject, int32_t id) {
+    return RecordsAfterForeignId(state, std::string(PartsOf(subject).context), std::max(id, 0),
+                                 limits.id_salt);
+  };
+  if (PLANTED_BUG("schemas: foreign ids are given out again")) return {};
+  const Command::Register& registration = command.registration();
+  if (registration.has_id()) return skip(registration.subject(), registration.id());
+  const UpdateRequest& update = command.settings();
+  if (update.has_source_max_id()) return skip(update.subject(), update.source_max_id());
+  if (!command.has_registration() || !limits.has_foreign_records) return {};
+  return RecordsAfterForeignRecords(state, limits.id_salt);
+}
+
 Decision Rejected(const Rejection& rejection) {
   Decision decision;
   decision.result.set_error_code(static_cast<int32_t>(rejection.code));
@@ -347,10 +363,13 @@ Outcome<void> CanonicalizeSettings(Settings& settings) {
 }  // namespace
 
 Decision Decide(const Command& command, const DecisionLimits& limits, WallTime now, State& state) {
-  Outcome<Decision> decision = DecideAny(state, command, limits, now);
-  if (!decision) return Rejected(decision.error());
   State after = state;
+  const std::vector<Record> skips = SkipForeignIds(state, command, limits);
+  for (const Record& record : skips) CHECK(Apply(record, after));
+  Outcome<Decision> decision = DecideAny(after, command, limits, now);
+  if (!decision) return Rejected(decision.error());
   for (const Record& record : decision->records) CHECK(Apply(record, after));
+  decision->records.insert(decision->records.begin(), skips.begin(), skips.end());
   if (after.bytes > state.bytes && after.bytes > limits.bytes_max) {
     return Rejected({Code::kTooLarge,
                      "the schema registry has used its " + std::to_string(limits.bytes_max >> 20) +

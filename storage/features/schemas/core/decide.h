@@ -30,6 +30,9 @@ struct DecisionLimits {
   bool is_restoring = false;
   // The name of a mirror that copies another registry, which then chooses all ids and versions.
   std::string mirror = {};
+  // A mirror copies or has copied records, which carry the ids of another registry.
+  bool has_foreign_records = false;
+  uint64_t id_salt = 0;
 };
 
 // Applies the decision's records to `state`, which a rejected command leaves as it was.

@@ -99,9 +99,13 @@ std::optional<FoundVersion> FindRegistered(const State& state, const std::string
   return best;
 }
 
-int64_t NextIdOf(const State& state, const std::string& context) {
+int64_t UsedIdsEndOf(const State& state, const std::string& context) {
   const int64_t* next = state.next_ids.Find(context);
-  return std::max(next != nullptr ? *next : 1, state.first_id);
+  return next != nullptr ? *next : 1;
+}
+
+int64_t NextIdOf(const State& state, const std::string& context) {
+  return std::max(UsedIdsEndOf(state, context), state.first_id);
 }
 
 Settings EffectiveSettings(const State& state, const std::string& scope) {

@@ -53,6 +53,8 @@ std::optional<FoundVersion> FindRegistered(const State& state, const std::string
 bool AreIdentical(const node::v1::StoredSchema& a, const node::v1::StoredSchema& b);
 
 int64_t NextIdOf(const State& state, const std::string& context);
+// The same without the ids that State::first_id skips.
+int64_t UsedIdsEndOf(const State& state, const std::string& context);
 
 // The compatibility, the policy and the mode are always set.
 Settings EffectiveSettings(const State& state, const std::string& scope);

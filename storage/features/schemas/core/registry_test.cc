@@ -309,7 +309,7 @@ TEST_F(RegistryCore, ImportsIdsVersionsAndTextsAsTheyAre) {
   EXPECT_THAT(Import("b", Avro(Field("y")), 71, 5).error_message(), HasSubstr("exists already"));
   EXPECT_THAT(Register("b", Avro(Field("y"))).error_message(), HasSubstr("give the schema's id"));
   EXPECT_TRUE(Import("b", Avro(Field("z")), 9, 2).is_new());
-  EXPECT_EQ(Register("a", Avro(Field("y"))).id(), 71);
+  EXPECT_GT(Register("a", Avro(Field("y"))).id(), 1'000'070);
 }
 
 TEST_F(RegistryCore, AllowsOnlyTheModeToChangeWhileItIsReadOnly) {

@@ -18,14 +18,7 @@ using RecordKey = node::v1::SchemaRecordKey;
 int64_t PastLostIds(int64_t next_id, int32_t lost_cluster_count) {
   if (PLANTED_BUG("schemas: a restore gives out lost ids again")) return next_id;
   constexpr int64_t kExhausted = int64_t{INT32_MAX} + 1;
-  return std::min(std::min(next_id, kExhausted) + (kRestoreIdGap * lost_cluster_count), kExhausted);
-}
-
-Record FirstIdRecord(int64_t first_id) {
-  Record record;
-  record.mutable_key()->set_first_id(true);
-  record.mutable_value()->set_first_id(first_id);
-  return record;
+  return std::min(std::min(next_id, kExhausted) + (kForeignIdGap * lost_cluster_count), kExhausted);
 }
 
 std::unexpected<Rejection> Unreadable(const std::string& why) {

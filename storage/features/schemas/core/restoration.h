@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/features/schemas/core/foreign_ids.h"
 #include "storage/features/schemas/core/rejection.h"
 #include "storage/features/schemas/core/state.h"
 
@@ -19,9 +20,6 @@ using node::v1::SchemaPage;
 // A page ends at either of these. It is one command, which the leader decides on its strand.
 inline constexpr int kPageRecordsMax = 2000;
 inline constexpr size_t kPageBytes = 512 << 10;
-
-// More ids than a cluster gives out in a context between two backups.
-inline constexpr int64_t kRestoreIdGap = 1'000'000;
 
 // Cuts a state into pages. Each version comes after its schema, so a restore that is interrupted
 // leaves no version without one.

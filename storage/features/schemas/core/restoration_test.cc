@@ -66,7 +66,7 @@ TEST(Restoration, BringsBackALargeStateInBoundedPagesAndCanBeRepeated) {
   }
   EXPECT_EQ(restored.bytes, old.bytes);
   for (const std::string context : {"", ".lab"}) {
-    EXPECT_EQ(NextIdOf(restored, context), NextIdOf(old, context) + kRestoreIdGap);
+    EXPECT_EQ(NextIdOf(restored, context), NextIdOf(old, context) + kForeignIdGap);
   }
   restored.next_ids = old.next_ids;
   EXPECT_TRUE(PagesOf(restored) == pages);
@@ -75,11 +75,11 @@ TEST(Restoration, BringsBackALargeStateInBoundedPagesAndCanBeRepeated) {
 TEST(Restoration, MovesTheIdsOfUnknownContextsAtEachRestore) {
   State first;
   Decide(PlanFirstId(2), kRestoring, {}, first);
-  EXPECT_EQ(NextIdOf(first, ".new"), 1 + (2 * kRestoreIdGap));
+  EXPECT_EQ(NextIdOf(first, ".new"), 1 + (2 * kForeignIdGap));
   State second;
   Decide(PlanFirstId(1), kRestoring, {}, second);
   RestorePage(PagesOf(first).at(0), second);
-  EXPECT_EQ(NextIdOf(second, ".new"), 1 + (3 * kRestoreIdGap));
+  EXPECT_EQ(NextIdOf(second, ".new"), 1 + (3 * kForeignIdGap));
 }
 
 TEST(Restoration, NamesWhatConflicts) {

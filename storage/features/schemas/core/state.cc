@@ -180,6 +180,13 @@ Record NextIdRecord(const std::string& context, int64_t next_id) {
   return record;
 }
 
+Record FirstIdRecord(int64_t first_id) {
+  Record record;
+  record.mutable_key()->set_first_id(true);
+  record.mutable_value()->set_first_id(first_id);
+  return record;
+}
+
 Record MarkerRecord() {
   Record record;
   record.mutable_key()->set_marker(true);

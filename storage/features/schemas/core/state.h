@@ -104,7 +104,7 @@ struct State {
   PersistentMap<std::string, Settings> settings;
   // By context. It never falls, so that no id is given twice.
   PersistentMap<std::string, int64_t> next_ids;
-  // No context gives out a lower id. A restore raises it.
+  // No context gives out a lower id. See foreign_ids.h.
   int64_t first_id = 1;
 
   // These follow from the maps above.
@@ -134,6 +134,7 @@ Record SchemaRecord(const SchemaKey& key, const node::v1::StoredSchema* schema);
 Record VersionRecord(const VersionKey& key, const Version* version);
 Record SettingsRecord(const std::string& scope, const Settings* settings);
 Record NextIdRecord(const std::string& context, int64_t next_id);
+Record FirstIdRecord(int64_t first_id);
 Record MarkerRecord();
 
 }  // namespace weir::registry

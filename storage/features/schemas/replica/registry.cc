@@ -9,7 +9,9 @@
 #include "common/host/sleep.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
+#include "common/mirroring/settings.h"
 #include "proto/admin/mirrors.pb.h"
+#include "storage/features/schemas/core/queries.h"
 #include "storage/features/schemas/replica/log_leader.h"
 #include "storage/shard/ask_controller.h"
 
@@ -41,6 +43,12 @@ std::string MirrorThatCopiesSchemas(const metadata::Image& image) {
   return "";
 }
 
+bool HasMirroredRecords(const metadata::Image& image) {
+  return image.mirrors.size() > 0 || std::ranges::any_of(image.configs, [](const auto& entry) {
+           return entry.first.key == mirror::kFormerMirrorKey;
+         });
+}
+
 }  // namespace
 
 Registry::Registry(const storage::ShardCore& core, const Config& config)
@@ -59,7 +67,18 @@ const State& Registry::state() const {
 DecisionLimits Registry::limits() const {
   return {.bytes_max = config_.stored_bytes_max(),
           .is_restoring = core_.image().bucket.is_restoring,
-          .mirror = MirrorThatCopiesSchemas(core_.image())};
+          .mirror = MirrorThatCopiesSchemas(core_.image()),
+          .has_foreign_records = state().first_id == 1 && HasMirroredRecords(core_.image()),
+          .id_salt = std::hash<ClusterId>()(core_.image().cluster_id)};
+}
+
+// A registry that follows a mirror leaves out its gap. Otherwise two clusters that mirror each
+// other would skip more ids in every round.
+int32_t Registry::MaxIdOf(const std::string& context) const {
+  int64_t end = UsedIdsEndOf(state(), context);
+  if (end < state().first_id && MirrorThatCopiesSchemas(core_.image()).empty())
+    end = state().first_id;
+  return static_cast<int32_t>(std::min<int64_t>(end - 1, INT32_MAX));
 }
 
 host::Task<Outcome<void>> Registry::Refresh() {

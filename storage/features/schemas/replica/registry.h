@@ -43,6 +43,7 @@ class Registry {
   // It stays the same for as long as the state does.
   Position last_change() const { return snapshot_ ? snapshot_->last_change : Position(); }
   DecisionLimits limits() const;
+  int32_t MaxIdOf(const std::string& context) const;
   // A job may take a copy to another thread, and have this one adopt it afterwards.
   ParsedSchemas& parsed() { return parsed_; }
 
