@@ -33,6 +33,8 @@ class LocalRegistry {
   virtual host::Task<Answer<void>> Register(admin::v1::RegisterSchemaRequest request) = 0;
   virtual host::Task<Answer<void>> SoftDelete(schema::SubjectVersion key) = 0;
   virtual host::Task<Answer<void>> ReserveIds(std::string context, int32_t max_id) = 0;
+  // Whether this mirror has copied the version, so that it may replace it.
+  virtual bool IsOwnCopy(const admin::v1::SchemaVersion& version) const = 0;
 };
 
 }  // namespace weir::mirror

@@ -258,25 +258,34 @@ host::Task<Answer<SchemaCopier::Missing>> SchemaCopier::TryToCopy(SubjectVersion
   wanted->set_deleted(!listing->live.contains(key.version));
   const auto here = listing->here.find(key.version);
   const SchemaVersion* present = here == listing->here.end() ? nullptr : &here->second;
+  const bool replaces =
+      present != nullptr && present->id() != wanted->id() && local_.IsOwnCopy(*present);
+  if (replaces) present = nullptr;
   const auto obstacle = schema::ObstacleTo(*wanted, present, listing->alias_here);
   if (obstacle) co_return Conflict(*obstacle);
   Missing missing;
   for (const auto& reference : wanted->schema().references()) {
     SubjectVersion target = schema::ReferencedBy(key.subject, reference);
+    // The source may have recreated it too, and this schema must not be read with the former one.
+    if (present == nullptr && compared_.insert(target).second) ledger_.Doubt(target);
     if (!ledger_.IsCopied(target)) missing.push_back(std::move(target));
   }
   if (!missing.empty()) co_return missing;
-  const Answer<void> written = co_await Write(key, *std::move(wanted), present == nullptr);
+  const Answer<void> written =
+      co_await Write(key, *std::move(wanted), present == nullptr, replaces);
   if (!written) co_return std::unexpected(written.error());
   co_return missing;
 }
 
 // Registering a version that is here changes nothing, and fails if its schema is another one. A
 // version that was copied before the source deleted it stays as it is.
-host::Task<Answer<void>> SchemaCopier::Write(SubjectVersion key, SchemaVersion wanted,
-                                             bool is_new) {
+host::Task<Answer<void>> SchemaCopier::Write(SubjectVersion key, SchemaVersion wanted, bool is_new,
+                                             bool replaces) {
   if (is_new && wanted.deleted()) progress_.to_soft_delete = key;
-  Answer<void> step = co_await local_.Register(schema::RegistrationOf(key, wanted));
+  admin::v1::RegisterSchemaRequest request = schema::RegistrationOf(key, wanted);
+  request.set_replace(replaces);
+  Answer<void> step = co_await local_.Register(std::move(request));
+  if (step && replaces) ledger_.DoubtAll(key.subject);
   if (step && progress_.to_soft_delete == key) {
     step = co_await local_.SoftDelete(key);
     // After a lost response it is deleted already.
@@ -284,7 +293,9 @@ host::Task<Answer<void>> SchemaCopier::Write(SubjectVersion key, SchemaVersion w
   }
   const bool is_settled = step || IsConflict(step.error());
   if (is_settled && progress_.to_soft_delete == key) progress_.to_soft_delete.reset();
-  if (step) ledger_.MarkCopied(key);
+  if (!step) co_return step;
+  ledger_.MarkCopied(key);
+  compared_.insert(key);
   co_return step;
 }
 

@@ -58,7 +58,7 @@ class SchemaCopier {
   host::Task<Answer<void>> CopyWithReferences(schema::SubjectVersion key, const Listing* listing);
   host::Task<Answer<Missing>> TryToCopy(schema::SubjectVersion key, const Listing* listing);
   host::Task<Answer<void>> Write(schema::SubjectVersion key, admin::v1::SchemaVersion wanted,
-                                 bool is_new);
+                                 bool is_new, bool replaces);
   Answer<void> CheckBounds() const;
 
   const host::Host host_;
@@ -67,6 +67,8 @@ class SchemaCopier {
   Progress& progress_;
   SchemaLedger& ledger_ = progress_.ledger;
   Instant deadline_;
+  // In this round.
+  std::set<schema::SubjectVersion> compared_;
 };
 
 }  // namespace weir::mirror

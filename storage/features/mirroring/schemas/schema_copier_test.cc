@@ -114,12 +114,17 @@ class FakeLocal final : public LocalRegistry {
       stored.references.push_back(schema::ReferencedBy(request.subject(), each));
       EXPECT_TRUE(versions.contains(stored.references.back()));
     }
+    if (request.replace()) versions.erase({request.subject(), request.version()});
     versions.emplace(SubjectVersion{request.subject(), request.version()}, stored);
     co_return Outcome();
   }
   host::Task<Answer<void>> ReserveIds(std::string context, int32_t max_id) override {
     reserved[context] = max_id;
     co_return Answer<void>();
+  }
+
+  bool IsOwnCopy(const admin::v1::SchemaVersion& /*version*/) const override {
+    return has_only_copies;
   }
 
   host::Task<Answer<void>> SoftDelete(SubjectVersion key) override {
@@ -131,6 +136,7 @@ class FakeLocal final : public LocalRegistry {
   Versions versions;
   std::string aliased;
   std::map<std::string, int32_t> reserved;
+  bool has_only_copies = false;
   int writes = 0;
   // It takes effect, but its response is lost.
   int failing_write = 0;

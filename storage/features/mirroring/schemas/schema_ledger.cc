@@ -50,7 +50,11 @@ void SchemaLedger::MarkDue(const std::string& subject) {
 }
 
 void SchemaLedger::MarkAllDue() {
-  for (const auto& entry : subjects_) due_.insert(entry.first);
+  for (auto& [name, subject] : subjects_) {
+    due_.insert(name);
+    // A source that has recreated any version has recreated the latest.
+    if (!subject.copied.empty()) subject.copied.pop_back();
+  }
 }
 
 void SchemaLedger::MarkSomeDue(size_t count) {
@@ -71,7 +75,7 @@ void SchemaLedger::FinishSubject(const std::string& subject, const std::set<int3
   Subject& entry = Entry(subject);
   std::erase_if(entry.copied, [&](int32_t version) { return !versions.contains(version); });
   entry.has_conflict = !conflict.empty();
-  due_.erase(subject);
+  if (entry.has_conflict || entry.copied.size() == versions.size()) due_.erase(subject);
   conflicts_.erase(subject);
   if (entry.has_conflict && conflicts_.size() < kReportedConflictsMax) {
     conflicts_[subject] = Excerpt(conflict, kConflictBytesMax);
@@ -92,6 +96,11 @@ void SchemaLedger::MarkCopied(const schema::SubjectVersion& key) {
 
 void SchemaLedger::Doubt(const schema::SubjectVersion& key) {
   std::erase(Entry(key.subject).copied, key.version);
+}
+
+void SchemaLedger::DoubtAll(const std::string& subject) {
+  Entry(subject).copied.clear();
+  MarkDue(subject);
 }
 
 void SchemaLedger::MeetId(const std::string& context, int32_t id) {

@@ -46,6 +46,7 @@ class SchemaLedger {
   void MarkCopied(const schema::SubjectVersion& key);
   // It is compared with the source's again.
   void Doubt(const schema::SubjectVersion& key);
+  void DoubtAll(const std::string& subject);
 
   void MeetId(const std::string& context, int32_t id);
   std::map<std::string, Ids>& ids() { return ids_; }

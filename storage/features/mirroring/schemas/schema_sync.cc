@@ -71,7 +71,8 @@ host::Caller CallerFor(const Link& link) {
 
 class OwnRegistry : public LocalRegistry {
  public:
-  explicit OwnRegistry(const Link& link) : core_(*link.core), caller_(CallerFor(link)) {}
+  explicit OwnRegistry(const Link& link)
+      : link_(link), core_(*link.core), caller_(CallerFor(link)) {}
 
   // Unlike the other methods, it fails only if nothing can be copied.
   host::Task<Answer<void>> CheckUsable() {
@@ -128,6 +129,19 @@ class OwnRegistry : public LocalRegistry {
     co_return Answer<void>();
   }
 
+  // While a mirror copies a registry, nothing else adds a version without naming its id.
+  bool IsOwnCopy(const v1::SchemaVersion& version) const override {
+    const auto copies_too = [&](const auto& entry) {
+      v1::MirrorSpec spec;
+      spec.ParseFromString(entry.second.spec);
+      const std::string& url = spec.source().schema_registry_url();
+      return !url.empty() && url != link_.spec.source().schema_registry_url();
+    };
+    const metadata::Mirror* mirror = link_.mirror();
+    return mirror != nullptr && version.created_at_ms() >= mirror->created_at.ms &&
+           std::ranges::none_of(core_.image().mirrors, copies_too);
+  }
+
  private:
   template <class Request, class Response>
   host::Task<Answer<Response>> Call(rpc::Method<Request, Response> method, Request request) {
@@ -142,6 +156,7 @@ class OwnRegistry : public LocalRegistry {
     });
   }
 
+  const Link& link_;
   const storage::ShardCore& core_;
   const host::Caller caller_;
 };
@@ -149,6 +164,8 @@ class OwnRegistry : public LocalRegistry {
 class ReadOnlyRegistry final : public OwnRegistry {
  public:
   using OwnRegistry::OwnRegistry;
+
+  bool IsOwnCopy(const v1::SchemaVersion& /*version*/) const override { return false; }
 
   host::Task<Answer<void>> Register(v1::RegisterSchemaRequest request) override {
     request.set_validate_only(true);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies the schemas of a mirror's source into this cluster's registry, with their ids. It
-// overwrites and deletes nothing. On the shard's strand.
+// destroys nothing. On the shard's strand.
 #pragma once
 
 #include <cstdint>

@@ -103,6 +103,7 @@ Command CommandOf(const Offer& offer, const v1::RegisterSchemaRequest& request, 
   *registration.mutable_schema() = candidate.stored;
   if (request.has_id()) registration.set_id(request.id());
   registration.set_is_forced(request.force());
+  registration.set_replaces(request.replace() && request.has_id());
   registration.set_version(request.version());
   registration.set_is_annotated(candidate.is_annotated);
   registration.set_basis(BasisOf(state, offer.subject, candidate.stored.schema()));

@@ -21,8 +21,9 @@ security::Decision SubjectAccess::Decide(const Need& need) const {
       {access::IdentityOf(caller_), access::HostOf(caller_), need.operation, need.resource});
 }
 
-SubjectAccess::Need SubjectAccess::NeedFor(Operation operation, const std::string& subject) const {
+SubjectAccess::Need SubjectAccess::NeedFor(Operation operation, std::string_view subject) const {
   using Basis = security::Decision::Basis;
+  if (subject.ends_with(kReplacedSuffix)) subject.remove_suffix(kReplacedSuffix.size());
   const Need own{operation, Resource::Subject(subject)};
   const std::optional<std::string_view> topic = TopicOf(subject);
   if (!topic || !PartsOf(subject).context.empty()) return own;

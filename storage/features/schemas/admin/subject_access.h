@@ -41,7 +41,7 @@ class SubjectAccess {
 
   security::Decision Decide(const Need& need) const;
   // What decides: the right on the subject or on its topic. It borrows `subject`.
-  Need NeedFor(security::Operation operation, const std::string& subject) const;
+  Need NeedFor(security::Operation operation, std::string_view subject) const;
   Outcome<void> Authorize(const Need& need) const;
   // Of `versions` and those that reference them, the first whose subject may be read.
   std::optional<std::string> FindReadable(const State& state,

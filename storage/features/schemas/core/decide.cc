@@ -16,6 +16,7 @@
 #include "storage/features/schemas/core/digests.h"
 #include "storage/features/schemas/core/foreign_ids.h"
 #include "storage/features/schemas/core/queries.h"
+#include "storage/features/schemas/core/replacement.h"
 #include "storage/features/schemas/core/restoration.h"
 #include "storage/features/schemas/core/subject.h"
 
@@ -128,7 +129,7 @@ Outcome<int32_t> ChooseVersion(const State& state, const Command::Register& comm
                                           std::to_string(command.version()));
 }
 
-Outcome<Decision> DecideRegistration(const State& state, const Command::Register& command,
+Outcome<Decision> DecideRegistration(State state, const Command::Register& command,
                                      const std::string& mirror, WallTime now) {
   if (const auto repeated = Repeated(state, command)) return Registered(*repeated);
   const std::string& subject = command.subject();
@@ -141,6 +142,10 @@ Outcome<Decision> DecideRegistration(const State& state, const Command::Register
     outdated.result.set_is_outdated(true);
     return outdated;
   }
+  std::vector<Record> records;
+  if (command.replaces())
+    records = RecordsToReplace(state, {subject, command.version()}, command.id());
+  for (const Record& record : records) CHECK(Apply(record, state));
   const std::string context(PartsOf(subject).context);
   const Outcome<int32_t> id = ChooseId(state, context, command);
   if (!id) return std::unexpected(id.error());
@@ -149,6 +154,7 @@ Outcome<Decision> DecideRegistration(const State& state, const Command::Register
 
   const FoundVersion added{{subject, *version}, {.id = *id, .created_at_ms = now.ms}};
   Decision decision = Registered(added);
+  decision.records = std::move(records);
   decision.result.set_is_new(true);
   if (!state.schemas.Contains(added.schema_key())) {
     const int64_t next_id = std::max(UsedIdsEndOf(state, context), int64_t{*id} + 1);
