@@ -63,16 +63,27 @@ class HttpRegistry final : public SourceRegistry {
 };
 
 // A cluster administrator has created the mirror, so it acts with the node's own rights.
-host::Caller CallerFor(const Link& link) {
-  return {.identity = std::make_shared<const security::Identity>(security::Identity{
-              .principal = "Mirror:" + link.name,
-              .process = security::ProcessIdentity{.id = link.core->node->node_id().value()}})};
+template <class Request, class Response>
+host::Task<Answer<Response>> CallAsMirror(const storage::ShardCore* core, std::string mirror,
+                                          rpc::Method<Request, Response> method, Request request) {
+  const host::Caller caller{
+      .identity = std::make_shared<const security::Identity>(security::Identity{
+          .principal = "Mirror:" + mirror,
+          .process = security::ProcessIdentity{.id = core->node->node_id().value()}})};
+  co_return co_await host::Await<Answer<Response>>([&](auto done) {
+    host::Reply read = [done = std::move(done)](const host::CallStatus& status,
+                                                const Pieces& bytes) mutable {
+      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
+      done(coordinator::Peers::Decoded<Response>(Join(bytes)));
+    };
+    core->call_own(caller, method, Join(edge::Encode(request)),
+                   host::Homebound(core->host.strand, std::move(read)));
+  });
 }
 
 class OwnRegistry : public LocalRegistry {
  public:
-  explicit OwnRegistry(const Link& link)
-      : link_(link), core_(*link.core), caller_(CallerFor(link)) {}
+  explicit OwnRegistry(const Link& link) : link_(link) {}
 
   // Unlike the other methods, it fails only if nothing can be copied.
   host::Task<Answer<void>> CheckUsable() {
@@ -139,26 +150,16 @@ class OwnRegistry : public LocalRegistry {
     };
     const metadata::Mirror* mirror = link_.mirror();
     return mirror != nullptr && version.created_at_ms() >= mirror->created_at.ms &&
-           std::ranges::none_of(core_.image().mirrors, copies_too);
+           std::ranges::none_of(link_.core->image().mirrors, copies_too);
   }
 
  private:
   template <class Request, class Response>
   host::Task<Answer<Response>> Call(rpc::Method<Request, Response> method, Request request) {
-    co_return co_await host::Await<Answer<Response>>([&](auto done) {
-      host::Reply read = [done = std::move(done)](const host::CallStatus& status,
-                                                  const Pieces& bytes) mutable {
-        if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
-        done(coordinator::Peers::Decoded<Response>(Join(bytes)));
-      };
-      core_.call_own(caller_, method, Join(edge::Encode(request)),
-                     host::Homebound(core_.host.strand, std::move(read)));
-    });
+    return CallAsMirror(link_.core, link_.name, method, std::move(request));
   }
 
   const Link& link_;
-  const storage::ShardCore& core_;
-  const host::Caller caller_;
 };
 
 class ReadOnlyRegistry final : public OwnRegistry {
@@ -224,6 +225,14 @@ host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max) {
                          progress.ledger.due_count() > 0;
     if (!goes_on || host.clock.Now() >= deadline) co_return round;
   }
+}
+
+host::Task<Answer<bool>> HasSchema(const storage::ShardCore* core, std::string mirror,
+                                   v1::GetSchemaRequest request) {
+  const auto found =
+      co_await CallAsMirror(core, std::move(mirror), v1::Schemas::kGetSchema, std::move(request));
+  if (found || found.error().code == ErrorCode::kResourceNotFound) co_return found.has_value();
+  co_return std::unexpected(found.error());
 }
 
 }  // namespace weir::mirror

@@ -8,6 +8,7 @@
 
 #include "common/base/error_code.h"
 #include "common/host/task.h"
+#include "proto/admin/schemas.pb.h"
 #include "storage/features/mirroring/link/link.h"
 
 namespace weir::mirror {
@@ -23,5 +24,9 @@ host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncSta
 
 // The same over all subjects, but it writes nothing: a version that is not here is a conflict.
 host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max);
+
+// Whether this cluster has the schema.
+host::Task<Answer<bool>> HasSchema(const storage::ShardCore* core, std::string mirror,
+                                   admin::v1::GetSchemaRequest request);
 
 }  // namespace weir::mirror

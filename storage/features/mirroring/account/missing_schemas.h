@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the schemas that copied records name and this cluster lacks. A mirror copies records at
+// once and schemas in rounds, so it reads the end of each partition. On the shard's strand.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "common/host/task.h"
+#include "storage/features/mirroring/core/account.h"
+#include "storage/shard/feature.h"
+
+namespace weir::mirror {
+
+// All schemas from before `synced_at` were copied. It takes a few seconds at most, and names the
+// topics that it has not read back to that time.
+host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, std::string mirror,
+                                       std::map<std::string, TopicId> topics, WallTime synced_at);
+
+}  // namespace weir::mirror
