@@ -143,6 +143,7 @@ host::Task<int> RegisterSchema(Cluster& cluster, Common common, SchemaOptions op
   const auto registered =
       co_await Ask<admin::RegisterSchemaResponse>(cluster, "Schemas/RegisterSchema", request);
   if (!registered) co_return Complain(registered.error());
+  if (!registered->warning().empty()) Complain("warning: " + registered->warning());
   const admin::SchemaVersion& version = registered->version();
   Listing listing({"subject", "version", "id", "type", "status"});
   listing.Add({version.subject(), version.version(), version.id(), WordOf(version.schema().type()),

@@ -105,6 +105,7 @@ void PrintImport(const Common& common, const ImportReport& report) {
 
 int ConcludeImport(const Common& common, const ImportReport& report) {
   PrintImport(common, report);
+  for (const std::string& each : report.warnings) Complain("warning: " + each);
   if (report.other_guids > 0) {
     std::cerr << "weir: warning: " << report.other_guids << " of the versions get another GUID "
               << "here, so a record that names its schema by GUID in a header will not find it\n";

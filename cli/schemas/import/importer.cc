@@ -135,6 +135,8 @@ host::Task<void> Importer::Register(schema::SubjectVersion key) {
   if (!registered) co_return Report(ConflictOf(key, ""), registered.error());
   matched_.insert(key);
   ++(registered->created() ? report_.imported : report_.unchanged);
+  if (!registered->warning().empty())
+    report_.warnings.push_back(key.ToString() + ": " + registered->warning());
   if (!wanted.guid().empty() && wanted.guid() != registered->version().guid()) {
     ++report_.other_guids;
   }

@@ -24,6 +24,7 @@ struct ImportReport {
   // Versions whose GUID is not the source's.
   int64_t other_guids = 0;
   std::vector<schema::ImportConflict> conflicts;
+  std::vector<std::string> warnings;
   // Why it stopped early.
   std::optional<client::Failure> failure;
 };

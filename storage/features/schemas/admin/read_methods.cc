@@ -96,9 +96,10 @@ Call<v1::GetSchemaResponse> GetSchema(Registry* registry, host::Caller caller,
     if (!read && read.error().code == Code::kForbidden) read.error().is_miss = true;
     return read;
   });
-  if (response && request.serialized()) {
+  if (response && (request.serialized() || request.resolved())) {
     const std::string context = response->context() == "." ? "" : response->context();
-    const auto serialized = co_await Serialize(registry, context, response->mutable_schema());
+    const auto serialized = co_await Reformat(
+        registry, context, {request.serialized(), request.resolved()}, response->mutable_schema());
     if (!serialized) co_return std::unexpected(serialized.error());
   }
   co_return co_await Delivered(registry, caller, std::move(response));
@@ -111,9 +112,10 @@ Call<v1::GetSchemaVersionResponse> GetSchemaVersion(Registry* registry, host::Ca
   if (!subject) co_return std::unexpected(subject.error());
   auto response = co_await Reading(
       registry, [&](const State& state) { return ReadVersion(state, access, *subject, request); });
-  if (response && request.serialized()) {
-    const auto serialized = co_await Serialize(registry, PartsOf(*subject).context,
-                                               response->mutable_version()->mutable_schema());
+  if (response && (request.serialized() || request.resolved())) {
+    const auto serialized = co_await Reformat(registry, PartsOf(*subject).context,
+                                              {request.serialized(), request.resolved()},
+                                              response->mutable_version()->mutable_schema());
     if (!serialized) co_return std::unexpected(serialized.error());
   }
   co_return co_await Delivered(registry, caller, std::move(response));

@@ -70,13 +70,15 @@ host::Task<std::vector<Incompatibility>> CompareWithEach(Registry* registry, Sta
   co_return std::vector<Incompatibility>();
 }
 
-Call<void> CheckValid(Registry* registry, Candidate candidate) {
-  return registry->Compute(
-      [candidate = std::move(candidate)](ParsedSchemas&) { return CheckAsNew(candidate); });
+Call<void> CheckValid(Offer offer, State state, Candidate candidate) {
+  return offer.registry->Compute([state = std::move(state), subject = offer.subject,
+                                  candidate = std::move(candidate)](ParsedSchemas& parsed) {
+    return CheckAsNew(state, parsed, subject, candidate);
+  });
 }
 
 Call<void> CheckNextVersion(Offer offer, State state, Candidate candidate) {
-  if (auto valid = co_await CheckValid(offer.registry, candidate); !valid) co_return valid;
+  if (auto valid = co_await CheckValid(offer, state, candidate); !valid) co_return valid;
   const Settings settings = EffectiveSettings(state, offer.subject);
   std::vector<FoundVersion> versions = VersionsToCompare(state, offer.subject, candidate);
   const auto found = co_await CompareWithEach(offer.registry, state, settings, std::move(candidate),
@@ -122,6 +124,7 @@ v1::RegisterSchemaResponse ResponseOf(const State& state, const std::string& sub
   *response.mutable_version() =
       Described(found, is_stored ? stored : candidate.stored, Detail::kWhole);
   response.set_created(result.is_new());
+  response.set_warning(LimitationOf(candidate.parsed));
   return response;
 }
 
@@ -191,7 +194,7 @@ Call<v1::TestCompatibilityResponse> Test(Offer offer, int32_t version) {
   std::vector<FoundVersion> versions;
   if (!FindRegistered(state, offer.subject, candidate->stored, candidate->is_annotated,
                       Deleted::kHidden)) {
-    const Outcome<void> valid = co_await CheckValid(offer.registry, *candidate);
+    const Outcome<void> valid = co_await CheckValid(offer, state, *candidate);
     if (!valid) co_return std::unexpected(valid.error());
     if (version == 0) versions = VersionsToCompare(state, offer.subject, *candidate);
   }
@@ -213,8 +216,9 @@ Call<v1::TestCompatibilityResponse> Test(Offer offer, int32_t version) {
 template <class Response>
 Call<Response> InForm(Offer offer, bool is_serialized, Outcome<Response> response) {
   if (!response || !is_serialized) co_return response;
-  const auto serialized = co_await Serialize(offer.registry, PartsOf(offer.subject).context,
-                                             response->mutable_version()->mutable_schema());
+  const auto serialized =
+      co_await Reformat(offer.registry, PartsOf(offer.subject).context, {.is_serialized = true},
+                        response->mutable_version()->mutable_schema());
   if (!serialized) co_return std::unexpected(serialized.error());
   co_return response;
 }

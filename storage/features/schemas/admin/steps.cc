@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "common/schema/protobuf/protobuf_schema.h"
 #include "storage/features/schemas/core/queries.h"
 #include "storage/features/schemas/core/subject.h"
 
@@ -25,15 +26,23 @@ Call<void> Charge(Registry* registry, const host::Caller& caller, security::Quot
   co_return Outcome<void>();
 }
 
-Call<void> Serialize(Registry* registry, std::string_view context, admin::v1::Schema* schema) {
-  if (schema->type() != admin::v1::Schema::TYPE_PROTOBUF) co_return Outcome<void>();
-  auto serialize = [state = registry->state(), context = std::string(context),
-                    source = *schema](ParsedSchemas& parsed) -> Outcome<std::string> {
+Call<void> Reformat(Registry* registry, std::string_view context, WantedForm form,
+                    admin::v1::Schema* schema) {
+  const bool serializes = form.is_serialized && schema->type() == admin::v1::Schema::TYPE_PROTOBUF;
+  const bool resolves = form.is_resolved && schema->type() == admin::v1::Schema::TYPE_AVRO &&
+                        !schema->references().empty();
+  if (!serializes && !resolves) co_return Outcome<void>();
+  auto print = [state = registry->state(), context = std::string(context), source = *schema,
+                resolves](ParsedSchemas& parsed) -> Outcome<std::string> {
     const auto made = parsed.Parse(state, source, context);
-    if (!made) return Reject(Code::kStoreError, made.error().ToString());
-    return (*made)->SerializedText();
+    if (made) return resolves ? (*made)->ResolvedText() : (*made)->SerializedText();
+    if (auto unlinked = schema::SerializeUnlinked(source.text()); unlinked && !resolves)
+      return *std::move(unlinked);
+    return Reject(
+        Code::kInvalidSchema,
+        "Weir cannot parse the schema, so it serves only its text: " + made.error().ToString());
   };
-  Outcome<std::string> text = co_await registry->Compute(std::move(serialize));
+  Outcome<std::string> text = co_await registry->Compute(std::move(print));
   if (!text) co_return std::unexpected(text.error());
   schema->set_text(*std::move(text));
   co_return Outcome<void>();

@@ -30,8 +30,14 @@ Call<std::string> ResolveSubject(Registry* registry, std::string_view subject);
 Call<void> Charge(Registry* registry, const host::Caller& caller, security::QuotaType type,
                   size_t bytes);
 
-// Replaces the text of a Protobuf schema of `context` by its descriptor in base64.
-Call<void> Serialize(Registry* registry, std::string_view context, admin::v1::Schema* schema);
+struct WantedForm {
+  bool is_serialized = false;
+  bool is_resolved = false;
+};
+
+// Replaces the text of a schema of `context`, if its type has such a form.
+Call<void> Reformat(Registry* registry, std::string_view context, WantedForm form,
+                    admin::v1::Schema* schema);
 
 // Submits the command. A dry run decides it on this node's state instead, and has no effect.
 Call<node::v1::SchemaResult> CarryOut(Registry* registry, Command command, bool is_dry_run,

@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "common/schema/limits.h"
 #include "common/schema/parse.h"
+#include "common/schema/schema_json.h"
 #include "common/text/utf8.h"
 #include "storage/features/schemas/core/annotations.h"
 #include "storage/features/schemas/core/digests.h"
@@ -122,17 +125,28 @@ void AddConfigured(const Settings& settings, Schema& schema) {
       Merged(Merged(settings.default_rule_set(), schema.rule_set()), settings.override_rule_set()));
 }
 
+// It lets a client find a schema that Weir cannot parse, despite other white space or another order
+// of members.
+std::string RoughlyNormalized(const Schema& schema) {
+  if (const auto json = schema::ParseJson(schema.text())) return nlohmann::json(*json).dump();
+  std::string text;
+  std::istringstream words(schema.text());
+  for (std::string word; words >> word;) text += word + ' ';
+  return text;
+}
+
 // Parses the schema, and replaces its text by the one to store.
 Outcome<Candidate> Parsed(const State& state, ParsedSchemas& parsed, const std::string& context,
                           Schema schema, TextForm form) {
-  auto made = parsed.Parse(state, schema, context);
-  if (!made) return Invalid(made.error());
-  Candidate candidate{.stored = {}, .parsed = *std::move(made)};
-  const std::string normalized = candidate.parsed->NormalizedText();
-  if (form == TextForm::kNormalized) {
+  Candidate candidate{.stored = {}, .parsed = parsed.Parse(state, schema, context)};
+  if (!candidate.parsed && schema.text().size() > schema::kSchemaBytesMax)
+    return Invalid(candidate.parsed.error());
+  const schema::SchemaPtr made = candidate.parsed.value_or(nullptr);
+  const std::string normalized = made ? made->NormalizedText() : RoughlyNormalized(schema);
+  if (made && form == TextForm::kNormalized) {
     schema.set_text(normalized);
-  } else if (form == TextForm::kPrinted || schema.type() == Schema::TYPE_PROTOBUF) {
-    schema.set_text(candidate.parsed->Text());
+  } else if (made && (form == TextForm::kPrinted || schema.type() == Schema::TYPE_PROTOBUF)) {
+    schema.set_text(made->Text());
   }
   // Printing can make a text longer, and what is stored must parse again.
   if (schema.text().size() > schema::kSchemaBytesMax) {
@@ -144,6 +158,36 @@ Outcome<Candidate> Parsed(const State& state, ParsedSchemas& parsed, const std::
   candidate.stored.set_guid(GuidOf(schema));
   *candidate.stored.mutable_schema() = std::move(schema);
   return candidate;
+}
+
+// Only these can be equivalent with different fingerprints.
+bool MayBeEquivalent(const Schema& offered, const Schema& stored) {
+  if (offered.type() != stored.type()) return false;
+  if (offered.type() == Schema::TYPE_AVRO)
+    return offered.references().empty() && !stored.references().empty();
+  return offered.type() == Schema::TYPE_PROTOBUF && offered.text().contains("map") &&
+         FingerprintOf(offered, "") == FingerprintOf(stored, "");
+}
+
+// Gives the candidate the spelling of a version that has the same schema.
+void AdoptEquivalent(const State& state, ParsedSchemas& parsed, const std::string& subject,
+                     Candidate& candidate) {
+  constexpr int kComparedMax = 100;
+  Schema& offered = *candidate.stored.mutable_schema();
+  const std::vector<FoundVersion> versions = VersionsOf(state, subject, Deleted::kHidden);
+  std::string text;
+  for (const FoundVersion& each : versions | std::views::reverse | std::views::take(kComparedMax)) {
+    const node::v1::StoredSchema& stored = StoredAt(state, each.schema_key());
+    if (!MayBeEquivalent(offered, stored.schema())) continue;
+    if (text.empty()) text = (*candidate.parsed)->EquivalenceText();
+    const auto earlier = parsed.Get(state, each.schema_key());
+    if (!earlier || (*earlier)->EquivalenceText() != text) continue;
+    offered.set_text(stored.schema().text());
+    *offered.mutable_references() = stored.schema().references();
+    candidate.stored.set_fingerprint(stored.fingerprint());
+    candidate.stored.set_guid(GuidOf(offered));
+    return;
+  }
 }
 
 bool IsOneOf(Settings::Compatibility level, std::initializer_list<Settings::Compatibility> levels) {
@@ -200,14 +244,36 @@ Outcome<Candidate> Prepare(const State& state, ParsedSchemas& parsed, const std:
       ResolveReferences(state, context, is_import ? Deleted::kIncluded : Deleted::kHidden, schema);
   if (!resolved) return std::unexpected(resolved.error());
   Outcome<Candidate> candidate = Parsed(state, parsed, context, std::move(schema), form);
-  if (candidate) candidate->is_annotated = is_annotated;
+  if (!candidate) return candidate;
+  candidate->is_annotated = is_annotated;
+  if (is_import ||
+      FindRegistered(state, subject, candidate->stored, /*is_annotated=*/false, Deleted::kIncluded))
+    return candidate;
+  if (!candidate->parsed) return Invalid(candidate->parsed.error());
+  AdoptEquivalent(state, parsed, subject, *candidate);
   return candidate;
 }
 
-Outcome<void> CheckAsNew(const Candidate& candidate) {
-  const schema::Checked<void> valid = candidate.parsed->CheckAsNew();
-  if (!valid) return Invalid(valid.error());
-  return {};
+Outcome<void> CheckAsNew(const State& state, ParsedSchemas& parsed, const std::string& subject,
+                         const Candidate& candidate) {
+  const auto check = [](const schema::Checked<schema::SchemaPtr>& each) {
+    return each ? (*each)->CheckAsNew() : std::unexpected(each.error());
+  };
+  const schema::Checked<void> valid = check(candidate.parsed);
+  if (valid) return {};
+  if (const auto latest = FindVersion(state, subject, kLatest, Deleted::kHidden)) {
+    const schema::Checked<void> earlier = check(parsed.Get(state, latest->schema_key()));
+    if (!earlier && earlier.error().reason == valid.error().reason) return {};
+  }
+  return Invalid(valid.error());
+}
+
+std::string LimitationOf(const schema::Checked<schema::SchemaPtr>& parsed) {
+  if (!parsed)
+    return "Weir cannot parse the schema, so it neither decodes nor validates its records: " +
+           parsed.error().ToString();
+  const std::string gap = (*parsed)->ValidationGap();
+  return gap.empty() ? "" : "payload validation lets some records pass unchecked, because " + gap;
 }
 
 std::vector<FoundVersion> VersionsToCompare(const State& state, const std::string& subject,
@@ -233,9 +299,18 @@ std::vector<Incompatibility> Compare(const State& state, ParsedSchemas& parsed,
                                      const FoundVersion& earlier) {
   if (settings.compatibility() == Settings::COMPATIBILITY_NONE) return {};
   const auto older = parsed.Get(state, earlier.schema_key());
+  std::vector<schema::Problem> problems;
+  if (older && candidate.parsed) {
+    problems = ProblemsBetween(settings, **candidate.parsed, **older);
+  } else if (StoredAt(state, earlier.schema_key()).fingerprint() !=
+             candidate.stored.fingerprint()) {
+    problems.push_back({"",
+                        "Weir cannot compare a schema that it cannot parse: " +
+                            (older ? candidate.parsed : older).error().ToString(),
+                        "set the subject's compatibility to NONE for this change"});
+  }
   std::vector<Incompatibility> found;
-  for (const schema::Problem& problem :
-       older ? ProblemsBetween(settings, *candidate.parsed, **older) : std::vector{older.error()}) {
+  for (const schema::Problem& problem : problems) {
     Incompatibility& added = found.emplace_back();
     added.set_version(earlier.key.version);
     added.set_path(problem.path);

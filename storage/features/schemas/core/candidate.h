@@ -21,7 +21,8 @@ enum class TextForm : uint8_t {
 
 struct Candidate {
   node::v1::StoredSchema stored;
-  schema::SchemaPtr parsed;
+  // An imported schema is stored even if Weir cannot parse it.
+  schema::Checked<schema::SchemaPtr> parsed;
   // The client gave metadata or rules.
   bool is_annotated = false;
 };
@@ -30,8 +31,12 @@ struct Candidate {
 Outcome<Candidate> Prepare(const State& state, ParsedSchemas& parsed, const std::string& subject,
                            admin::v1::Schema schema, TextForm form);
 
-// What a schema must satisfy unless it is imported, or the subject has it already.
-Outcome<void> CheckAsNew(const Candidate& candidate);
+// What a schema must satisfy unless it is imported, or the subject has it already. It may keep a
+// flaw of the subject's latest version.
+Outcome<void> CheckAsNew(const State& state, ParsedSchemas& parsed, const std::string& subject,
+                         const Candidate& candidate);
+// What Weir cannot do with the records of a schema. Empty if it can do everything.
+std::string LimitationOf(const schema::Checked<schema::SchemaPtr>& parsed);
 
 // The versions that the subject's settings compare a new one with, the newest first.
 std::vector<FoundVersion> VersionsToCompare(const State& state, const std::string& subject,

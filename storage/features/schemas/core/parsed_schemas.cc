@@ -30,15 +30,19 @@ Checked<SchemaPtr> ParsedSchemas::Parse(const State& state, const admin::v1::Sch
 }
 
 SchemaPtr ParsedSchemas::Find(const State& state, const SchemaKey& key) {
+  const Entry* entry = FindEntry(state, key);
+  return entry != nullptr ? entry->parsed : nullptr;
+}
+
+const ParsedSchemas::Entry* ParsedSchemas::FindEntry(const State& state, const SchemaKey& key) {
   const StoredPtr* stored = state.schemas.Find(key);
   if (stored == nullptr) return nullptr;
   const Entry* young = young_.Find(key);
-  if (young != nullptr && young->stored == *stored) return young->parsed;
+  if (young != nullptr && young->stored == *stored) return young;
   const Entry* old = old_.Find(key);
   if (old == nullptr || old->stored != *stored) return nullptr;
-  SchemaPtr parsed = old->parsed;
-  Keep(key, {*stored, parsed});
-  return parsed;
+  Keep(key, *old);
+  return young_.Find(key);
 }
 
 void ParsedSchemas::Adopt(const ParsedSchemas& before, const ParsedSchemas& after) {
@@ -53,12 +57,18 @@ void ParsedSchemas::Adopt(const ParsedSchemas& before, const ParsedSchemas& afte
 
 Checked<SchemaPtr> ParsedSchemas::Get(const State& state, const SchemaKey& key, int depth,
                                       Visited& visited) {
-  if (SchemaPtr parsed = Find(state, key)) return parsed;
+  if (const Entry* entry = FindEntry(state, key)) {
+    if (entry->problem) return std::unexpected(*entry->problem);
+    return entry->parsed;
+  }
   if (const auto seen = visited.find(key); seen != visited.end()) return seen->second;
   const StoredPtr* stored = state.schemas.Find(key);
   if (stored == nullptr)
     return schema::Reject("", "no schema has the id " + std::to_string(key.id));
   Checked<SchemaPtr> parsed = Parse(state, (*stored)->schema(), key.context, depth, visited);
+  // The references of another may still be on their way, in a restore.
+  if (!parsed && depth == 0 && (*stored)->schema().references().empty())
+    Keep(key, {*stored, nullptr, std::make_shared<const schema::Problem>(parsed.error())});
   if (!parsed) return parsed;
   visited[key] = *parsed;
   Keep(key, {*stored, *parsed});
@@ -87,7 +97,8 @@ Checked<SchemaPtr> ParsedSchemas::Parse(const State& state, const admin::v1::Sch
 }
 
 void ParsedSchemas::Keep(const SchemaKey& key, Entry entry) {
-  const size_t bytes = entry.parsed->memory_bytes();
+  constexpr size_t kProblemBytes = 2 << 10;
+  const size_t bytes = entry.parsed ? entry.parsed->memory_bytes() : kProblemBytes;
   if (young_bytes_ + bytes > bytes_max_ / 2) {
     old_ = std::exchange(young_, {});
     young_bytes_ = 0;

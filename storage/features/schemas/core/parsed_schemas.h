@@ -36,7 +36,9 @@ class ParsedSchemas {
   struct Entry {
     // It tells the schema from one that was imported under the same id later.
     StoredPtr stored;
+    // One of these two is set. A schema that cannot be parsed is not tried for each batch.
     schema::SchemaPtr parsed;
+    std::shared_ptr<const schema::Problem> problem = nullptr;
     bool operator==(const Entry&) const = default;
   };
   // The schemas of one call. With it, one that is referenced along many paths is parsed once.
@@ -46,6 +48,8 @@ class ParsedSchemas {
                                          Visited& visited);
   schema::Checked<schema::SchemaPtr> Parse(const State& state, const admin::v1::Schema& schema,
                                            std::string_view context, int depth, Visited& visited);
+  // Valid until the next change.
+  const Entry* FindEntry(const State& state, const SchemaKey& key);
   void Keep(const SchemaKey& key, Entry entry);
 
   size_t bytes_max_;

@@ -122,7 +122,8 @@ bool SchemaGate::Accepts(const TopicId& id, Topic& topic, const IdScan& scan) {
   };
   const SchemaResolver::Sources sources{*topic.rules, registry_.state(), find_parsed};
   const auto has_problem = [&](const SchemaClaim& claim) {
-    return topic.resolver.Resolve(claim, sources).problem.has_value();
+    const Resolution& resolution = topic.resolver.Resolve(claim, sources);
+    return resolution.problem || resolution.is_unchecked;
   };
   if (std::ranges::any_of(scan.claims(), has_problem)) {
     // The problem may be gone when the next batch comes.

@@ -25,10 +25,9 @@ void WriteTally(const std::string& topic, bool only_counts, const UsageTable::Ta
                 "Records that failed schema validation: rejected in the mode enforce, and "
                 "appended in the mode count.",
                 tally.invalid_records, {{"topic", topic}, {"mode", ModeName(only_counts)}});
-  if (!only_counts) return;
   sheet.Counter("weir_schema_unchecked_records_total",
-                "Records that the mode count appended without a check, because the checks had "
-                "fallen behind or the registry was unavailable.",
+                "Records that were appended without a full check, because their schema does not "
+                "allow one, or the mode count had fallen behind or lost the registry.",
                 tally.unchecked_records, {{"topic", topic}});
 }
 

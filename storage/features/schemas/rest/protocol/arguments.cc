@@ -58,6 +58,7 @@ v1::GetSchemaRequest Arguments::SchemaById() {
   request.set_id(id);
   request.set_subject(InContext(Text("subject").value_or("")));
   request.set_serialized(IsSerialized());
+  request.set_resolved(IsResolved());
   return request;
 }
 
@@ -66,6 +67,7 @@ v1::GetSchemaRequest Arguments::SchemaByGuid() {
   v1::GetSchemaRequest request;
   request.set_guid(std::string(variables_.front()));
   request.set_serialized(IsSerialized());
+  request.set_resolved(IsResolved());
   return request;
 }
 

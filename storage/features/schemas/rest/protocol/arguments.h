@@ -38,6 +38,7 @@ class Arguments {
   std::vector<std::string_view> Texts(std::string_view name) const;
   bool Flag(std::string_view name);
   bool IsSerialized() const { return Text("format") == "serialized"; }
+  bool IsResolved() const { return Text("format") == "resolved"; }
   v1::DeletedSchemas Deleted();
   // The parameter subjectPrefix, or `otherwise`, as the admin API takes it.
   std::string SubjectPrefix(std::string_view otherwise) const;

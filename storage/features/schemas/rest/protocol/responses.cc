@@ -37,8 +37,9 @@ JsonObject& AddSchema(const v1::Schema& schema, JsonObject& json) {
       .String("schema", schema.text());
 }
 
-std::string EntryJson(const v1::SchemaVersion& version) {
+std::string EntryJson(const v1::SchemaVersion& version, const std::string& warning = "") {
   JsonObject json;
+  if (!warning.empty()) json.String("warning", warning);
   json.String("subject", version.subject())
       .Number("version", version.version())
       .Number("id", version.id())
@@ -111,7 +112,7 @@ Body BodyOf(Probe probe, std::string_view cluster_id, std::string_view version) 
 }
 
 Body BodyOf(const Registration&, const v1::RegisterSchemaResponse& response) {
-  return EntryJson(response.version());
+  return EntryJson(response.version(), response.warning());
 }
 
 Body BodyOf(const Lookup&, const v1::LookUpSchemaResponse& response) {

@@ -73,6 +73,7 @@ v1::GetSchemaVersionRequest NamedVersion(Arguments& in) {
   request.set_version(in.Version());
   request.set_include_deleted(in.Flag("deleted"));
   request.set_serialized(in.IsSerialized());
+  request.set_resolved(in.IsResolved());
   return request;
 }
 

@@ -119,13 +119,18 @@ void BatchCheck::AddError(int32_t index, Describe describe) {
 
 void BatchCheck::CheckRecord(int32_t index, const SplitRecord& record,
                              const SchemaResolver::Sources& sources) {
+  bool is_unchecked = false;
   for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue}) {
     const schema::Checked<void> valid = CheckField(record, part, sources);
-    if (valid) continue;
+    is_unchecked |= !valid;
+    if (valid || valid.error().is_undecidable) continue;
     return AddError(index, [&] {
-      return "has an invalid " + PartName(part) + ": " + ProblemText(valid.error());
+      const std::string what =
+          valid.error().is_over_limit ? "exceeds a limit of validation in its " : "has an invalid ";
+      return what + PartName(part) + ": " + ProblemText(valid.error());
     });
   }
+  if (is_unchecked) ++findings_.unchecked_count;
 }
 
 schema::Checked<void> BatchCheck::CheckField(const SplitRecord& record, schema::Part part,
@@ -141,6 +146,7 @@ schema::Checked<void> BatchCheck::CheckField(const SplitRecord& record, schema::
   if (!std::exchange(resolution.is_recorded, true) && findings_.uses.size() < kUsesOfBatchMax) {
     findings_.uses.insert({part, resolution.key});
   }
+  if (resolution.is_unchecked) return std::unexpected(schema::Problem{.is_undecidable = true});
   if (!rules_->checks_payloads) return {};
   const auto body = schema::BodyOf(*frame, resolution.parsed->format());
   if (!body) return std::unexpected(body.error());
@@ -150,7 +156,7 @@ schema::Checked<void> BatchCheck::CheckField(const SplitRecord& record, schema::
 void BatchCheck::AddUnreadable(const Reading& reading) {
   // Bytes after the last record are blamed on that, because clients look the index up.
   const int32_t index = std::max(0, std::min(reading.index, record_count() - 1));
-  findings_.unchecked_count = std::max(0, record_count() - index - 1);
+  findings_.unchecked_count += std::max(0, record_count() - index - 1);
   AddError(index, [&]() -> std::string {
     if (reading.splitter.failure() != RecordSplitter::Failure::kTooLarge) return "is malformed";
     return "has more than " + std::to_string(buffer_bytes_) +

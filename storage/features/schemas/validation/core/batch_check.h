@@ -35,7 +35,7 @@ struct SchemaUse {
 
 struct Findings {
   int64_t invalid_count = 0;
-  // The records after one that could not be read.
+  // The records after one that could not be read, and those that their schema cannot decide.
   int64_t unchecked_count = 0;
   // By the record's index, and bounded as log::RecordErrors is.
   std::map<int32_t, std::string> errors;

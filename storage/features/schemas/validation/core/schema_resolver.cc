@@ -41,10 +41,6 @@ Resolution NotRegistered(std::string reason, std::string cure) {
   return resolution;
 }
 
-Resolution Unparsable(const SchemaClaim& claim, const schema::Problem& problem) {
-  return Invalid("the schema with " + IdText(claim.id) + " cannot be parsed", problem.ToString());
-}
-
 std::string StrategySetting(schema::Part part) {
   return "confluent." + PartName(part) + ".subject.name.strategy";
 }
@@ -52,7 +48,8 @@ std::string StrategySetting(schema::Part part) {
 std::expected<std::string, Resolution> RecordNameOf(const SchemaClaim& claim, const SchemaKey& key,
                                                     const Sources& sources) {
   const auto parsed = sources.parse(key);
-  if (!parsed) return std::unexpected(Unparsable(claim, parsed.error()));
+  // Without its record's name, any subject may be the right one.
+  if (!parsed) return std::unexpected(Resolution{.is_unchecked = true, .key = key});
   const bool is_protobuf = (*parsed)->format() == schema::Format::kProtobuf;
   if (is_protobuf && !claim.indexes) {
     Resolution resolution = Invalid("the message indexes after the schema id are not valid",
@@ -99,7 +96,7 @@ Resolution ResolveAs(const SchemaClaim& claim, const SchemaKey& key, const Sourc
   }
   if (!sources.rules.checks_payloads) return {.key = key};
   const auto parsed = sources.parse(key);
-  return parsed ? Resolution{.key = key, .parsed = *parsed} : Unparsable(claim, parsed.error());
+  return {.is_unchecked = !parsed, .key = key, .parsed = parsed.value_or(nullptr)};
 }
 
 Resolution ResolveAnew(const SchemaClaim& claim, const Sources& sources) {

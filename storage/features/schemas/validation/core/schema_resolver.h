@@ -35,6 +35,8 @@ struct Resolution {
   bool is_miss = false;
   // The schema is Protobuf and its subject is named after the message, but the claim names none.
   bool lacks_indexes = false;
+  // The rules need the schema parsed, which has failed. That is not the fault of the record.
+  bool is_unchecked = false;
   SchemaKey key = {};
   // It is set if the rules check payloads.
   schema::SchemaPtr parsed = {};
