@@ -10,6 +10,7 @@
 #include "storage/features/schemas/core/digests.h"
 #include "storage/features/schemas/core/listings.h"
 #include "storage/features/schemas/core/subject.h"
+#include "storage/features/schemas/core/version_property.h"
 
 namespace weir::registry {
 namespace {
@@ -46,11 +47,17 @@ Outcome<void> AuthorizeReferences(const Offer& offer, const State& state) {
   return {};
 }
 
-Call<Candidate> PrepareOffer(Offer offer, State state, TextForm form) {
+// Only a registration has a `version`.
+Call<Candidate> PrepareOffer(Offer offer, State state, TextForm form,
+                             std::optional<int32_t> version = {}) {
   if (auto may = AuthorizeReferences(offer, state); !may) co_return std::unexpected(may.error());
-  auto prepare = [state, subject = offer.subject, schema = offer.schema,
-                  form](ParsedSchemas& parsed) mutable {
-    return Prepare(state, parsed, subject, std::move(schema), form);
+  auto prepare = [state, subject = offer.subject, schema = offer.schema, form,
+                  version](ParsedSchemas& parsed) mutable {
+    Outcome<Candidate> candidate = Prepare(state, parsed, subject, std::move(schema), form);
+    if (!candidate || form == TextForm::kVerbatim) return candidate;
+    version ? SetVersionProperty(state, subject, *version, *candidate)
+            : MatchVersionProperty(state, subject, *candidate);
+    return candidate;
   };
   co_return co_await offer.registry->Compute(std::move(prepare));
 }
@@ -106,7 +113,7 @@ Command CommandOf(const Offer& offer, const v1::RegisterSchemaRequest& request, 
   if (request.has_id()) registration.set_id(request.id());
   registration.set_is_forced(request.force());
   registration.set_replaces(request.replace() && request.has_id());
-  registration.set_version(request.version());
+  registration.set_version(request.version() == kLatest ? 0 : request.version());
   registration.set_is_annotated(candidate.is_annotated);
   registration.set_basis(BasisOf(state, offer.subject, candidate.stored.schema()));
   return command;
@@ -133,7 +140,7 @@ Call<std::optional<v1::RegisterSchemaResponse>> TryToRegister(
     Offer offer, const v1::RegisterSchemaRequest& request, Instant deadline) {
   const State state = offer.registry->state();
   const TextForm form = FormOf(request, EffectiveSettings(state, offer.subject));
-  const Outcome<Candidate> candidate = co_await PrepareOffer(offer, state, form);
+  const Outcome<Candidate> candidate = co_await PrepareOffer(offer, state, form, request.version());
   if (!candidate) co_return std::unexpected(candidate.error());
   Command command = CommandOf(offer, request, state, *candidate);
 

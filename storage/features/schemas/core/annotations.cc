@@ -118,4 +118,11 @@ std::optional<std::string> PropertyOf(std::string_view metadata, const std::stri
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
+std::string WithProperty(std::string_view metadata, const std::string& name,
+                         const std::optional<std::string>& value) {
+  Json json = ObjectOf(metadata);
+  json["properties"][name] = value ? Json(*value) : Json();
+  return Printed(json);
+}
+
 }  // namespace weir::registry

@@ -25,5 +25,8 @@ Outcome<std::string> CanonicalAnnotation(Annotation kind, std::string_view json)
 std::string Merged(std::string_view below, std::string_view above);
 
 std::optional<std::string> PropertyOf(std::string_view metadata, const std::string& name);
+// An absent `value` removes the property.
+std::string WithProperty(std::string_view metadata, const std::string& name,
+                         const std::optional<std::string>& value);
 
 }  // namespace weir::registry
