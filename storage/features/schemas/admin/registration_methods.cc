@@ -208,6 +208,8 @@ Call<v1::TestCompatibilityResponse> Test(Offer offer, int32_t version) {
   if (version != 0) {
     const auto named = FindVersion(state, offer.subject, version, Deleted::kHidden);
     if (named) versions = {*named};
+    if (!named && version > 0 && named.error().code == Code::kSubjectNotFound)
+      co_return Missing(Code::kVersionNotFound, named.error().message);
     if (!named && version != kLatest) co_return std::unexpected(named.error());
   }
   const Settings settings = EffectiveSettings(state, offer.subject);

@@ -44,6 +44,10 @@ Outcome<void> CheckWritable(const State& state, const std::string& scope) {
 Outcome<void> CheckMayRegister(const State& state, const Command::Register& command) {
   const std::string& subject = command.subject();
   if (auto may = CheckWritable(state, subject); !may) return may;
+  if (subject.starts_with(kGlobalScope) && !command.has_id()) {
+    return Reject(Code::kInvalidSubject,
+                  "the context .__GLOBAL has only settings: use another one");
+  }
   const bool is_import = EffectiveSettings(state, subject).mode() == Settings::MODE_IMPORT;
   if (is_import == command.has_id() || (command.has_id() && command.is_forced())) return {};
   return Reject(Code::kNotPermitted,

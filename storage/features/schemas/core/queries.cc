@@ -113,7 +113,9 @@ Settings EffectiveSettings(const State& state, const std::string& scope) {
   effective.set_compatibility(Settings::COMPATIBILITY_BACKWARD);
   effective.set_compatibility_policy(Settings::POLICY_STRICT);
   effective.set_mode(Settings::MODE_READWRITE);
-  for (const std::string& level : {std::string(), Canonical("", PartsOf(scope).context), scope}) {
+  // The registry's settings come first, and again as those of the default context.
+  for (const std::string& level :
+       {std::string(), std::string(kGlobalScope), Canonical("", PartsOf(scope).context), scope}) {
     const Settings* own = state.settings.Find(level);
     if (own == nullptr) continue;
     const bool is_overridden = effective.mode() == Settings::MODE_READONLY_OVERRIDE;

@@ -15,6 +15,8 @@ namespace weir::registry {
 inline constexpr size_t kSubjectBytesMax = 1024;
 // A subject with this suffix keeps the versions that a mirror has replaced.
 inline constexpr std::string_view kReplacedSuffix = "~replaced";
+// The scope of the settings that all contexts inherit.
+inline constexpr std::string_view kGlobalScope = ":.__GLOBAL:";
 
 // It borrows the text.
 struct SubjectParts {

@@ -171,7 +171,8 @@ template <SettingsPart kPart>
 Operation GetSettings(Arguments& in) {
   SettingsRead operation{.part = kPart};
   operation.request.set_subject(in.Subject());
-  operation.shows_inherited = in.Flag("defaultToGlobal") || Canonical(in.Subject()).empty();
+  operation.shows_inherited = in.Flag("defaultToGlobal") || Canonical(in.Subject()).empty() ||
+                              Canonical(in.Subject()) == kGlobalScope;
   return operation;
 }
 
