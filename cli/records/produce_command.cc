@@ -46,7 +46,7 @@ host::Task<int> ChooseSchema(Cluster& cluster, const ProduceOptions& options, sc
   const auto named = ParseSubjectVersion(*word, schema::DefaultSubjectOf(options.topic, part));
   if (!named) co_return Complain(named.error().message, kUsage);
   SchemaFetcher fetcher(cluster);
-  auto fetched = co_await fetcher.ByVersion(named->subject, named->version);
+  auto fetched = co_await fetcher.ByVersion(options.topic, named->subject, named->version);
   if (!fetched) co_return Complain(fetched.error());
   const std::string message = is_key && options.value_schema ? "" : options.message;
   if (!message.empty() && fetched->schema->format() != schema::Format::kProtobuf) {

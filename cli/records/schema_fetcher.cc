@@ -45,10 +45,12 @@ SchemaFetcher::Fetch SchemaFetcher::ById(schema::SchemaId id, std::string subjec
   co_return co_await Parse(found->id(), found->schema(), context, 0);
 }
 
-SchemaFetcher::Fetch SchemaFetcher::ByVersion(std::string subject, int32_t version) {
+SchemaFetcher::Fetch SchemaFetcher::ByVersion(const std::string& topic, std::string subject,
+                                              int32_t version) {
   schemas::GetSchemaVersionRequest request;
   request.set_subject(std::move(subject));
   request.set_version(version);
+  request.set_topic(topic);
   return Version(std::move(request), 0);
 }
 

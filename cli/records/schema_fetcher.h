@@ -29,7 +29,7 @@ class SchemaFetcher {
   // `subject` selects the id's context, and may be empty.
   Fetch ById(schema::SchemaId id, std::string subject);
   // Version 0 is the latest.
-  Fetch ByVersion(std::string subject, int32_t version);
+  Fetch ByVersion(const std::string& topic, std::string subject, int32_t version);
 
  private:
   using Reference = std::pair<std::string, int32_t>;

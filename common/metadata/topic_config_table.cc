@@ -98,6 +98,15 @@ const std::vector<Definition>& Table() {
        "The subject against which keys are validated: TOPIC-key (TopicNameStrategy), the "
        "record's full name (RecordNameStrategy), or TOPIC- and that name "
        "(TopicRecordNameStrategy)."},
+      {"confluent.schema.validation.context.name",
+       "default",
+       Kind::kText,
+       0,
+       0,
+       {},
+       "The registry context of the records' schema ids, such as .legacy, or . for the default "
+       "context. It applies to validation and to decoding. \"default\" accepts any context that "
+       "has the topic's subject."},
       {"confluent.value.schema.validation",
        "false",
        Kind::kBool,

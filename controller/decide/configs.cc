@@ -50,6 +50,9 @@ Answer<void> CheckTurningOff(const metadata::Image& tip, const metadata::Image& 
 }  // namespace
 
 Answer<void> CheckValidationLevel(const metadata::Image& tip, std::string_view key) {
+  if (key.ends_with(".context.name"))
+    return metadata::RequireLevel(tip, metadata::kSchemaContextsLevel,
+                                  "the schema contexts of topics");
   if (!key.starts_with("confluent.") && !key.starts_with("weir.schema.validation.")) return {};
   return metadata::RequireLevel(tip, metadata::kSchemasLevel, "the settings of schema validation");
 }

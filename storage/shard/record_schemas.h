@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <type_traits>
 
@@ -50,6 +51,8 @@ struct TopicReader {
   // that may be stale.
   bool needs_certainty = false;
   schema::JsonStyle style = schema::JsonStyle::kExact;
+  // As metadata::SchemaContextOf. By default it is the topic's current one.
+  std::optional<std::string> context = {};
 };
 
 struct JsonToEncode {

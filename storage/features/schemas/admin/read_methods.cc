@@ -89,6 +89,11 @@ Call<void> ResolveListed(Registry* registry, const SubjectAccess& access, Operat
 Call<v1::GetSchemaResponse> GetSchema(Registry* registry, host::Caller caller,
                                       v1::GetSchemaRequest request) {
   const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kGetSchema.name);
+  if (const auto topic = TopicOf(request.subject())) {
+    const std::string subject = InContextOfTopic(*registry, std::string(*topic), request.subject());
+    request.set_subject(PartsOf(subject).is_qualified ? subject
+                                                      : Unaliased(registry->state(), subject));
+  }
   // A schema never changes, so a hit needs no refresh. A denial is confirmed like a miss, because
   // the subject that gives the right may be new.
   auto response = co_await Reading(registry, [&](const State&) {
@@ -108,7 +113,8 @@ Call<v1::GetSchemaResponse> GetSchema(Registry* registry, host::Caller caller,
 Call<v1::GetSchemaVersionResponse> GetSchemaVersion(Registry* registry, host::Caller caller,
                                                     v1::GetSchemaVersionRequest request) {
   const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kGetSchemaVersion.name);
-  const Outcome<std::string> subject = co_await ResolveSubject(registry, request.subject());
+  const Outcome<std::string> subject = co_await ResolveSubject(
+      registry, InContextOfTopic(*registry, request.topic(), request.subject()));
   if (!subject) co_return std::unexpected(subject.error());
   auto response = co_await Reading(
       registry, [&](const State& state) { return ReadVersion(state, access, *subject, request); });

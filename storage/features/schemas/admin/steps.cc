@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "common/metadata/schema_prefix.h"
 #include "common/schema/protobuf/protobuf_schema.h"
 #include "storage/features/schemas/core/queries.h"
 #include "storage/features/schemas/core/subject.h"
@@ -15,6 +16,12 @@ Call<std::string> ResolveSubject(Registry* registry, std::string_view subject) {
   const Outcome<void> fresh = co_await registry->Refresh();
   if (!fresh) co_return std::unexpected(fresh.error());
   co_return Unaliased(registry->state(), *canonical);
+}
+
+std::string InContextOfTopic(const Registry& registry, const std::string& topic,
+                             const std::string& subject) {
+  if (topic.empty() || PartsOf(subject).is_qualified) return subject;
+  return metadata::SchemaContextOf(registry.core().image(), topic) + subject;
 }
 
 Call<void> Charge(Registry* registry, const host::Caller& caller, security::QuotaType type,

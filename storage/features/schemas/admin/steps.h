@@ -26,6 +26,10 @@ std::invoke_result_t<Attempt> ConfirmingMisses(Registry* registry, Attempt attem
 // Refreshes the state, and returns the canonical subject that `subject` stands for.
 Call<std::string> ResolveSubject(Registry* registry, std::string_view subject);
 
+// Puts a subject that names no context into that of the topic, if the topic names one.
+std::string InContextOfTopic(const Registry& registry, const std::string& topic,
+                             const std::string& subject);
+
 // Waits until the caller is within its quota of that type, and then charges `bytes` to it.
 Call<void> Charge(Registry* registry, const host::Caller& caller, security::QuotaType type,
                   size_t bytes);

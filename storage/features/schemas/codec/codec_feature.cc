@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "common/metadata/schema_prefix.h"
 #include "storage/features/schemas/admin/steps.h"
 #include "storage/features/schemas/codec/registry_decoding.h"
 #include "storage/features/schemas/core/queries.h"
@@ -20,7 +21,8 @@ Call<FoundVersion> FindChosenVersion(Registry* registry, const storage::JsonToEn
   const std::string named = field->schema.subject().empty()
                                 ? schema::DefaultSubjectOf(field->topic, field->part)
                                 : field->schema.subject();
-  const Outcome<std::string> subject = co_await ResolveSubject(registry, named);
+  const Outcome<std::string> subject =
+      co_await ResolveSubject(registry, InContextOfTopic(*registry, field->topic, named));
   if (!subject) co_return std::unexpected(subject.error());
   const SubjectAccess access(*registry->core().access, field->caller,
                              admin::v1::Records::kProduceRecord.name);
@@ -51,7 +53,9 @@ std::shared_ptr<storage::Decoding> CodecFeature::Open(const storage::TopicReader
   // This node's metadata may be too old to have a log that exists, which only Confirm finds out.
   const bool may_have_log = reader.needs_certainty && registry_.config().is_enabled;
   if (!registry_.has_log() && !may_have_log) return nullptr;
-  return std::make_shared<RegistryDecoding>(registry_, reader);
+  storage::TopicReader placed = reader;
+  if (!placed.context) placed.context = metadata::SchemaContextOf(core_.image(), reader.topic);
+  return std::make_shared<RegistryDecoding>(registry_, std::move(placed));
 }
 
 host::Task<Answer<std::string>> CodecFeature::Encode(storage::JsonToEncode field) {

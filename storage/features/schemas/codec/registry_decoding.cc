@@ -59,8 +59,8 @@ host::Task<RegistryDecoding::DecoderPtr> RegistryDecoding::RunOnce(host::Work* w
                                                                    std::shared_ptr<const Job> job,
                                                                    std::set<SchemaKey> denied) {
   const ParsedSchemas before = registry_.parsed();
-  auto decoder = std::make_shared<SnapshotDecoder>(registry_.state(), before, reader_.topic,
-                                                   reader_.style, std::move(denied));
+  auto decoder =
+      std::make_shared<SnapshotDecoder>(registry_.state(), before, reader_, std::move(denied));
   auto run = [job, decoder] {
     (*job)(*decoder);
     return true;

@@ -28,15 +28,18 @@ schema::Checked<std::string> JsonOf(const schema::Frame& frame, const schema::Sc
 
 }  // namespace
 
-SnapshotDecoder::SnapshotDecoder(State state, ParsedSchemas parsed, std::string_view topic,
-                                 schema::JsonStyle style, std::set<SchemaKey> denied)
+SnapshotDecoder::SnapshotDecoder(State state, ParsedSchemas parsed,
+                                 const storage::TopicReader& reader, std::set<SchemaKey> denied)
     : state_(std::move(state)),
       parsed_(std::move(parsed)),
-      style_(style),
+      style_(reader.style),
       denied_(std::move(denied)) {
-  if (topic.empty()) return;
+  if (reader.topic.empty()) return;
   for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue}) {
-    subjects_[std::to_underlying(part)] = Unaliased(state_, schema::DefaultSubjectOf(topic, part));
+    const std::string subject =
+        reader.context.value_or("") + schema::DefaultSubjectOf(reader.topic, part);
+    subjects_[std::to_underlying(part)] =
+        PartsOf(subject).is_qualified ? subject : Unaliased(state_, subject);
   }
 }
 

@@ -14,14 +14,15 @@
 #include "common/schema/decoded_record.h"
 #include "storage/features/schemas/core/parsed_schemas.h"
 #include "storage/features/schemas/core/state.h"
+#include "storage/shard/record_schemas.h"
 
 namespace weir::registry {
 
 class SnapshotDecoder final : public schema::FieldDecoder {
  public:
   // It does not use the `denied` schemas.
-  SnapshotDecoder(State state, ParsedSchemas parsed, std::string_view topic,
-                  schema::JsonStyle style, std::set<SchemaKey> denied);
+  SnapshotDecoder(State state, ParsedSchemas parsed, const storage::TopicReader& reader,
+                  std::set<SchemaKey> denied);
 
   std::optional<schema::DecodedField> Decode(const schema::Frame& frame,
                                              schema::Part part) override;

@@ -140,7 +140,8 @@ bool SchemaGate::Accepts(const TopicId& id, Topic& topic, const IdScan& scan) {
 
 void SchemaGate::RecordSample(const TopicId& id, const IdScan& scan) {
   for (const SchemaClaim& claim : scan.sample()) {
-    const std::string subject = schema::DefaultSubjectOf(scan.rules()->topic, claim.part);
+    const std::string subject =
+        scan.rules()->context + schema::DefaultSubjectOf(scan.rules()->topic, claim.part);
     if (const auto key = FindSchema(registry_.state(), claim.id, subject)) {
       usage_.AddUse(id, {claim.part, *key}, {.at = host_.clock.WallNow(), .is_sampled = true});
     }

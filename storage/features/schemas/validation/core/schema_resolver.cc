@@ -100,16 +100,19 @@ Resolution ResolveAs(const SchemaClaim& claim, const SchemaKey& key, const Sourc
 }
 
 Resolution ResolveAnew(const SchemaClaim& claim, const Sources& sources) {
+  const std::string& context = sources.rules.context;
   std::optional<Resolution> first;
   bool lacks_indexes = false;
   for (const SchemaKey& key : SchemasWith(sources.state, claim.id)) {
+    if (!context.empty() && key.context != PartsOf(context).context) continue;
     Resolution resolution = ResolveAs(claim, key, sources);
     if (!resolution.problem) return resolution;
     lacks_indexes = lacks_indexes || resolution.lacks_indexes;
     if (!first) first = std::move(resolution);
   }
   if (!first) {
-    return NotRegistered("no schema has " + IdText(claim.id),
+    return NotRegistered("no schema has " + IdText(claim.id) +
+                             (context.empty() ? "" : " in the topic's context " + Quoted(context)),
                          "point the producer's schema.registry.url at this cluster, or import the "
                          "schema with its id");
   }

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/schema_prefix.h"
 #include "common/metadata/topic_config.h"
 
 namespace weir::registry {
@@ -32,7 +33,8 @@ ValidationRules ValidationRulesOf(const metadata::Image& image, const metadata::
           .key = rule_of(schema::Part::kKey),
           .value = rule_of(schema::Part::kValue),
           .checks_payloads = setting("weir.schema.validation.scope") == "payload",
-          .only_counts = setting("weir.schema.validation.mode") == "count"};
+          .only_counts = setting("weir.schema.validation.mode") == "count",
+          .context = metadata::SchemaContextOf(image, topic.name)};
 }
 
 }  // namespace weir::registry

@@ -24,6 +24,8 @@ struct ValidationRules {
   PartRule value = {};
   bool checks_payloads = false;
   bool only_counts = false;
+  // As metadata::SchemaContextOf.
+  std::string context = {};
 
   const PartRule& Of(schema::Part part) const { return part == schema::Part::kKey ? key : value; }
   bool is_on() const { return key.is_validated || value.is_validated; }
