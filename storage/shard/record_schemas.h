@@ -29,6 +29,8 @@ class Decoding {
   // a schema that is new to this node or that the reader may not read, and only the last run
   // counts. After an error none does.
   virtual host::Task<Answer<void>> Run(host::Work* work, Job job) = 0;
+  // A TopicReader::registered_until that covers every version from before the call.
+  virtual host::Task<Answer<WallTime>> Confirm() = 0;
 };
 
 // Runs `job(decoder)`, which returns an Answer, as Decoding::Run does. Without a decoding it runs
@@ -53,6 +55,8 @@ struct TopicReader {
   schema::JsonStyle style = schema::JsonStyle::kExact;
   // As metadata::SchemaContextOf. By default it is the topic's current one.
   std::optional<std::string> context = {};
+  // Versions that were registered later do not count.
+  WallTime registered_until{INT64_MAX};
 };
 
 struct JsonToEncode {

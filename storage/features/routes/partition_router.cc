@@ -74,12 +74,23 @@ void PartitionRouter::Review() {
   if (status_.may_accept_all_json && AcceptAllJson(checkpoint_, unread)) {
     durability_ = Durability::kUnsent;
   }
+  UpdateSchemaView(*pipeline_, unread);
   if (durability_ == Durability::kStored &&
       source->state().assignment.leader_epoch == assignment_.epoch) {
     source->NoteCheckpoint(assignment_.route_created_in);
   }
   StartOrStop(*pipeline_);
   Save(*pipeline_);
+}
+
+void PartitionRouter::UpdateSchemaView(Pipeline& pipeline, Offset unread) {
+  if (FollowSchemaContext(checkpoint_, status_.schema_context, pipeline.position(), unread))
+    durability_ = Durability::kUnsent;
+  if (const auto& newer = pipeline.newer_view()) {
+    checkpoint_.mutable_schemas()->set_registered_until_ms(newer->registered_until.ms);
+    checkpoint_.mutable_schemas()->set_confirmed_end(newer->confirmed_end.value());
+    durability_ = Durability::kUnsent;
+  }
 }
 
 void PartitionRouter::StartOrStop(Pipeline& pipeline) {
@@ -178,7 +189,7 @@ void PartitionRouter::Saved(const Versioned& proposed, Versioned stored) {
 void PartitionRouter::Progressed(const Counts& counts) {
   AddCounts(counts, counts_);
   AddCounts(counts, status_.totals);
-  timer_.Set(next_save_);
+  timer_.Set(pipeline_->newer_view() ? assignment_.Now() : next_save_);
 }
 
 std::optional<Obstacle> PartitionRouter::FindObstacle() const {

@@ -27,6 +27,8 @@ struct RouteStatus {
   bool is_paused = false;
   // Its patterns have the first version, and all nodes can read all JSON.
   bool may_accept_all_json = false;
+  // As metadata::SchemaContextOf.
+  std::string schema_context;
   std::map<PartitionId, metadata::RouteSkip> skips;
   // A missing topic, or missing rights.
   std::optional<Obstacle> obstacle;
@@ -52,6 +54,7 @@ class PartitionRouter {
 
   // False if it must be called again, because the bucket has yet to send the end of an epoch.
   bool TakeOverFrom(const Versioned& loaded, partition::Partition& source);
+  void UpdateSchemaView(Pipeline& pipeline, Offset unread);
   void StartOrStop(Pipeline& pipeline);
   void CreatePipeline(Offset earlier_end);
   void RestartAfterLoss(Offset position);

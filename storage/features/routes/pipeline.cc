@@ -54,6 +54,9 @@ void Pipeline::Start(Routing routing) {
 
 void Pipeline::Stop() {
   routing_ = nullptr;
+  decoding_ = nullptr;
+  unconfirmed_ = Offset::Max();
+  newer_view_.reset();
   retries_.Succeed();
   waiting_.reset();
   behind_since_.reset();
@@ -160,7 +163,8 @@ void Pipeline::Read(partition::Partition& source) {
     outbox_.SkipTo(start);
     return ReportProgress();
   }
-  if (outbox_.read_end() >= outbox_.read_limit()) return;
+  if (position() >= unconfirmed_) return ConfirmSchemas(source);
+  if (outbox_.read_end() >= ReadLimit()) return;
   const Lifetime& reading = reading_.emplace();
   // While it waits for records or for the bucket, it holds none of the budget that routes share.
   if (!source.readable().Prepare(outbox_.read_end(), partition::Isolation::kCommitted)) {
@@ -205,7 +209,7 @@ void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
   auto selection = std::make_shared<Selection>();
   auto job = [selection, routing = routing_, outcome = std::move(*fetched), bytes,
               index = assignment_.source.index, from = outbox_.read_end(),
-              limit = outbox_.read_limit()](schema::FieldDecoder* decoder) {
+              limit = ReadLimit()](schema::FieldDecoder* decoder) {
     const SourceRun run{
         .partition = index,
         .batches = Join(partition::WithoutAborted(outcome.records, outcome.aborted)),
@@ -218,6 +222,10 @@ void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
   auto done = [this, selection, reservation = std::move(reservation)](Answer<void> ran) {
     reading_.reset();
     if (!ran) return Fail("cannot look up the schema of a record: " + ran.error().message);
+    if (selection->needs_schemas) {
+      unconfirmed_ = selection->end;
+      if (unconfirmed_ == outbox_.read_end()) return advance_soon_.Ask();
+    }
     Reservation used = assignment_.budget->Charge(assignment_.route_created_in, selection->bytes);
     outbox_.Add(std::move(*selection), std::move(used));
     ReportProgress();
@@ -234,9 +242,33 @@ void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
 storage::Decoding* Pipeline::FindDecoding() {
   const Plan& plan = *routing_->plan;
   if (!decoding_ && NeedsDecoding(plan.rules, plan.version)) {
-    decoding_ = assignment_.shard.open_decoding(assignment_.reader);
+    storage::TopicReader reader = assignment_.reader;
+    reader.context = routing_->checkpoint.schemas().context();
+    reader.registered_until = {routing_->checkpoint.schemas().registered_until_ms()};
+    decoding_ = assignment_.shard.open_decoding(reader);
   }
   return decoding_.get();
+}
+
+Offset Pipeline::ReadLimit() const {
+  const Checkpoint::SchemaView& view = routing_->checkpoint.schemas();
+  return std::min({outbox_.read_limit(), unconfirmed_,
+                   view.has_context_end() ? Offset(view.context_end()) : Offset::Max()});
+}
+
+// The end is taken first, so the view has every schema that was registered before those records.
+void Pipeline::ConfirmSchemas(partition::Partition& source) {
+  const Offset end = source.readable().end(partition::Isolation::kCommitted);
+  auto confirmed = [this, end](const Answer<WallTime>& until) {
+    if (!until) {
+      reading_.reset();
+      return Fail("cannot look up the schema of a record: " + until.error().message);
+    }
+    newer_view_ = {*until, end};
+    progressed_({});
+  };
+  host::Spawn<Answer<WallTime>>(decoding_->Confirm(),
+                                reading_.emplace().Bind(std::move(confirmed)));
 }
 
 void Pipeline::Send() {

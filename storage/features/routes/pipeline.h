@@ -30,7 +30,7 @@ class Pipeline {
   };
 
   // `assignment` outlives it. `progressed` gets what has been counted since its last call, and is
-  // also called when it has diverged.
+  // also called when it has diverged or has a newer view.
   Pipeline(const Assignment& assignment, Outbox outbox,
            std::function<void(const Counts&)> progressed);
 
@@ -41,6 +41,12 @@ class Pipeline {
   bool is_running() const { return routing_ != nullptr; }
   // A target has records from offsets that the source has since used again. It has stopped.
   bool has_diverged() const { return has_diverged_; }
+  // The record at its position needs this view of the registry, under a checkpoint that has it.
+  struct NewerView {
+    WallTime registered_until;
+    Offset confirmed_end;
+  };
+  const std::optional<NewerView>& newer_view() const { return newer_view_; }
   Offset position() const { return outbox_.position(); }
   int64_t Lag() const;
   std::optional<Obstacle> obstacle() const;
@@ -72,6 +78,8 @@ class Pipeline {
   void Match(Answer<partition::FetchOutcome> fetched, size_t bytes, Reservation reservation);
   // Null if the patterns need none, or the cluster has no registry.
   storage::Decoding* FindDecoding();
+  void ConfirmSchemas(partition::Partition& source);
+  Offset ReadLimit() const;
 
   void Send();
   void SendTo(NodeId leader, const std::vector<PartitionId>& ready);
@@ -92,6 +100,9 @@ class Pipeline {
   // Present from waiting for records until they are in the outbox. Resetting it abandons the read.
   std::optional<Lifetime> reading_;
   std::shared_ptr<storage::Decoding> decoding_;
+  // It reads no further until it has a newer view.
+  Offset unconfirmed_ = Offset::Max();
+  std::optional<NewerView> newer_view_;
   // Each has one request in flight at most.
   std::set<NodeId> busy_leaders_;
   Retries retries_;

@@ -10,6 +10,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config.h"
+#include "common/metadata/schema_prefix.h"
 #include "common/records/routed_batch.h"
 #include "common/security/identity.h"
 #include "storage/features/routes/core/record_matcher.h"
@@ -116,8 +117,12 @@ void ShardRoutes::Publish(const metadata::Image& before, const metadata::Image& 
       });
   if (routes_.empty()) return;
   const std::set<std::string> topics = ChangedTopics(before, after);
-  const bool concerns_all =
+  bool concerns_all =
       HaveRightsChanged(before.security, after.security) || before.features != after.features;
+  decltype(after.configs)::Diff(before.configs, after.configs,
+                                [&](const metadata::ConfigKey& key, const auto... /*values*/) {
+                                  concerns_all |= key.key == metadata::kSchemaContextKey;
+                                });
   if (topics.empty() && !concerns_all) return;
   for (auto& [created_in, entry] : routes_) {
     const auto is_used = [&entry](const std::string& topic) { return entry->Uses(topic); };
@@ -149,6 +154,7 @@ void ShardRoutes::Refresh(Entry& entry) {
   status.differs_from_predecessor =
       !status.targets.empty() && target_partitions != route.inherited_target_partitions;
   status.may_accept_all_json = route.pattern_version == 1 && metadata::HasLosslessLevel(image());
+  status.schema_context = metadata::SchemaContextOf(image(), route.source);
   status.skips.clear();
   for (const metadata::RouteSkip& skip : route.skips) status.skips[skip.source] = skip;
   std::optional<Obstacle> obstacle = route.is_paused ? std::nullopt : WhyBlocked(route, entry);

@@ -76,7 +76,10 @@ bool CanBeInherited(Checkpoint checkpoint, const metadata::Route& route,
   const bool reads_all_json =
       route.pattern_version > 1 ||
       (checkpoint.has_all_json_from() && checkpoint.all_json_from() <= checkpoint.position());
-  if (!reads_all_json || targets.empty() || UpdateLayouts(checkpoint, targets, Offset(0))) {
+  const bool has_current_schemas = checkpoint.schemas().confirmed_end() <= checkpoint.position() &&
+                                   !checkpoint.schemas().has_context_end();
+  if (!reads_all_json || !has_current_schemas || targets.empty() ||
+      UpdateLayouts(checkpoint, targets, Offset(0))) {
     return false;
   }
   return std::ranges::all_of(checkpoint.layouts(),
@@ -87,6 +90,9 @@ void StartGeneration(Checkpoint& checkpoint, Offset position) {
   checkpoint.set_position(position.value());
   checkpoint.set_generation(checkpoint.generation() + 1);
   checkpoint.clear_inherited_producer();
+  Checkpoint::SchemaView& view = *checkpoint.mutable_schemas();
+  view.clear_confirmed_end();
+  view.clear_context_end();
   if (checkpoint.all_json_from() > position.value()) checkpoint.set_all_json_from(position.value());
 }
 
@@ -114,6 +120,18 @@ bool UpdateLayouts(Checkpoint& checkpoint, std::span<const Target> targets, Offs
 bool AcceptAllJson(Checkpoint& checkpoint, Offset log_end) {
   if (checkpoint.has_all_json_from()) return false;
   checkpoint.set_all_json_from(log_end.value());
+  return true;
+}
+
+bool FollowSchemaContext(Checkpoint& checkpoint, const std::string& context, Offset position,
+                         Offset log_end) {
+  const bool was_ending = checkpoint.schemas().has_context_end();
+  if (!was_ending && checkpoint.schemas().context() == context) return false;
+  Checkpoint::SchemaView& view = *checkpoint.mutable_schemas();
+  if (!was_ending) view.set_context_end(log_end.value());
+  if (position.value() < view.context_end()) return !was_ending;
+  view.set_context(context);
+  view.clear_context_end();
   return true;
 }
 

@@ -53,6 +53,11 @@ bool UpdateLayouts(Checkpoint& checkpoint, std::span<const Target> targets, Offs
 // leader has reached. Returns whether the checkpoint must be stored before anything more is sent.
 bool AcceptAllJson(Checkpoint& checkpoint, Offset log_end);
 
+// Lets the route decode in `context` from `log_end` on, once `position` has come that far. Returns
+// whether the checkpoint must be stored before anything more is sent.
+bool FollowSchemaContext(Checkpoint& checkpoint, const std::string& context, Offset position,
+                         Offset log_end);
+
 // Also drops the partition counts that hold only below `position`.
 void SetPosition(Checkpoint& checkpoint, Offset position, const Counts& counts);
 

@@ -102,6 +102,7 @@ class Selector {
   std::shared_ptr<BodyArena> arena_ = std::make_shared<BodyArena>();
   Counts counts_;
   std::optional<Hold> hold_;
+  bool needs_schemas_ = false;
   BatchHeader header_;
   records::Record record_;
   std::string joined_;
@@ -173,9 +174,13 @@ std::string_view Selector::BodyOf(RecordScanner& scanner, size_t bytes) {
 
 bool Selector::AddRecord(std::string_view body) {
   if (!ParseBody(body, record_)) return SkipOrHold("has more than 10,000 headers, or is malformed");
+  const int64_t misses = decoder_ != nullptr ? decoder_->miss_count() : 0;
   schema::DecodedRecord decoded(record_, decoder_);
   const auto [match, denied, undecidable] = matcher_.Evaluate(record_, decoded, JsonSupport());
   scanned_bytes_ += decoded.cost_bytes();
+  needs_schemas_ = decoder_ != nullptr && decoder_->miss_count() > misses &&
+                   record_.offset.value() >= checkpoint_.schemas().confirmed_end();
+  if (needs_schemas_) return false;
   // As an invalid record, its target would depend on when each node learns of an ACL.
   if (denied != nullptr) {
     return SkipOrHold("has the schema " + std::to_string(denied->schema_id) +
@@ -223,7 +228,11 @@ void Selector::AddCopy(size_t target, const SelectedRecord& selected) {
 }
 
 Selection Selector::Finish(const std::vector<Target>& targets, Offset end) {
-  Selection selection{.end = end, .counts = counts_, .storage = arena_, .hold = hold_};
+  Selection selection{.end = end,
+                      .counts = counts_,
+                      .storage = arena_,
+                      .hold = hold_,
+                      .needs_schemas = needs_schemas_};
   // Batches are built a few at a time, so a record with many targets does not need all its copies.
   selection.bytes = sizeof(Selection) + arena_->bytes() + (copies_ * sizeof(SelectedRecord)) +
                     std::min(copied_bytes_, bytes_max_);

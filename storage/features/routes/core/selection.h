@@ -60,6 +60,8 @@ struct Selection {
   size_t bytes = 0;
   // Why it stopped at `end`, which may then be where it began.
   std::optional<Hold> hold = std::nullopt;
+  // Or else the record at `end` needs a newer view of the registry than the checkpoint's.
+  bool needs_schemas = false;
 };
 
 struct SourceRun {

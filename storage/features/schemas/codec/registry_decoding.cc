@@ -26,7 +26,15 @@ bool DecodeAlike(const State& a, const State& b) {
   return a.schemas == b.schemas && a.uses == b.uses;
 }
 
+host::Task<Answer<WallTime>> ConfirmedTime(Registry* registry) {
+  const Outcome<void> confirmed = co_await registry->Confirm();
+  if (!confirmed) co_return std::unexpected(RefusalOf(confirmed.error()));
+  co_return WallTime{registry->state().registered_until_ms};
+}
+
 }  // namespace
+
+host::Task<Answer<WallTime>> RegistryDecoding::Confirm() { return ConfirmedTime(&registry_); }
 
 host::Task<Answer<void>> RegistryDecoding::Run(host::Work* work, Job job) {
   return RunUntilSettled(shared_from_this(), work, std::make_shared<const Job>(std::move(job)));
@@ -80,7 +88,9 @@ bool RegistryDecoding::IsInDoubt(const SnapshotDecoder& decoder) const {
   const auto is_doubtful = [&](const SchemaKey& key) {
     return (!confirmed_.contains(key) && !OwnSubjectOf(decoder, key)) || !MayRead(decoder, key);
   };
-  return decoder.has_missed() || std::ranges::any_of(decoder.named(), is_doubtful);
+  const bool has_view = decoder.state().registered_until_ms >= reader_.registered_until.ms;
+  return (decoder.miss_count() > 0 && !has_view) ||
+         std::ranges::any_of(decoder.named(), is_doubtful);
 }
 
 bool RegistryDecoding::MayRead(const SnapshotDecoder& decoder, const SchemaKey& key) const {

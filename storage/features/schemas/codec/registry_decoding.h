@@ -22,6 +22,7 @@ class RegistryDecoding final : public storage::Decoding,
       : registry_(registry), reader_(std::move(reader)) {}
 
   host::Task<Answer<void>> Run(host::Work* work, Job job) override;
+  host::Task<Answer<WallTime>> Confirm() override;
 
  private:
   using DecoderPtr = std::shared_ptr<SnapshotDecoder>;

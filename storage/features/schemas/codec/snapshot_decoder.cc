@@ -33,6 +33,7 @@ SnapshotDecoder::SnapshotDecoder(State state, ParsedSchemas parsed,
     : state_(std::move(state)),
       parsed_(std::move(parsed)),
       style_(reader.style),
+      until_ms_(reader.registered_until.ms),
       denied_(std::move(denied)) {
   if (reader.topic.empty()) return;
   for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue}) {
@@ -46,6 +47,7 @@ SnapshotDecoder::SnapshotDecoder(State state, ParsedSchemas parsed,
 std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, schema::Part part) {
   using enum DecodedField::Status;
   const Found* found = Find(frame.id, part);
+  if (found == nullptr || found->is_outdated) ++miss_count_;
   if (found == nullptr) return std::nullopt;
   const int32_t id = found->id;
   if (!found->schema) {
@@ -74,15 +76,14 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
 
 const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, schema::Part part) {
   if (const auto known = found_.find({part, id}); known != found_.end()) return &known->second;
-  const std::optional<SchemaKey> key = FindSchema(state_, id, subjects_[std::to_underlying(part)]);
-  if (!key) {
-    has_missed_ = true;
-    return nullptr;
-  }
+  const std::string& subject = subjects_[std::to_underlying(part)];
+  const std::optional<SchemaKey> key = FindSchema(state_, id, subject, until_ms_);
+  if (!key) return nullptr;
   named_.insert(*key);
   if (found_.size() == kFoundSchemasMax) found_.clear();
   Found& found = found_[{part, id}];
   found.id = key->id;
+  found.is_outdated = key != FindSchema(state_, id, subject);
   if (!denied_.contains(*key)) found.schema = parsed_.Get(state_, *key);
   return &found;
 }

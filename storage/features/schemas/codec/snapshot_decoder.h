@@ -33,12 +33,12 @@ class SnapshotDecoder final : public schema::FieldDecoder {
   const std::array<std::string, 2>& subjects() const { return subjects_; }
   // Those that records have named, including the denied ones.
   const std::set<SchemaKey>& named() const { return named_; }
-  // A record has named one that the state does not have.
-  bool has_missed() const { return has_missed_; }
+  int64_t miss_count() const override { return miss_count_; }
 
  private:
   struct Found {
     int32_t id = 0;
+    bool is_outdated = false;
     // Null if it is denied.
     schema::Checked<schema::SchemaPtr> schema;
   };
@@ -50,10 +50,11 @@ class SnapshotDecoder final : public schema::FieldDecoder {
   ParsedSchemas parsed_;
   std::array<std::string, 2> subjects_;
   const schema::JsonStyle style_;
+  const int64_t until_ms_;
   const std::set<SchemaKey> denied_;
   std::map<std::pair<schema::Part, schema::SchemaId>, Found> found_;
   std::set<SchemaKey> named_;
-  bool has_missed_ = false;
+  int64_t miss_count_ = 0;
 };
 
 }  // namespace weir::registry

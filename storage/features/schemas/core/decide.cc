@@ -156,7 +156,9 @@ Outcome<Decision> DecideRegistration(State state, const Command::Register& comma
   const Outcome<int32_t> version = ChooseVersion(state, command);
   if (!version) return std::unexpected(version.error());
 
-  const FoundVersion added{{subject, *version}, {.id = *id, .created_at_ms = now.ms}};
+  const FoundVersion added{
+      {subject, *version},
+      {.id = *id, .created_at_ms = std::max(now.ms, state.registered_until_ms + 1)}};
   Decision decision = Registered(added);
   decision.records = std::move(records);
   decision.result.set_is_new(true);

@@ -12,10 +12,26 @@ bool IsShown(const Version& version, Deleted deleted) {
   return !version.is_deleted || deleted == Deleted::kIncluded;
 }
 
-std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid, std::string_view name) {
-  const std::vector<SchemaKey> keys = Linked(state.by_guid, Digest{guid});
+// An empty name stands for any subject.
+bool WasUnder(const State& state, const SchemaKey& key, std::string_view name, int64_t until_ms) {
+  if (until_ms >= state.registered_until_ms)
+    return name.empty() ? state.schemas.Contains(key) : IsUnder(state, key, name);
+  const std::string subject = name.empty() ? "" : Canonical(name, key.context);
+  bool was = false;
+  ForEachLink(state.uses, key, {subject, 0}, [&](const VersionKey& use) {
+    if (!name.empty() && use.subject != subject) return false;
+    was = state.versions.Find(use)->created_at_ms <= until_ms;
+    return !was;
+  });
+  return was;
+}
+
+std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid, std::string_view name,
+                                    int64_t until_ms) {
+  std::vector<SchemaKey> keys = Linked(state.by_guid, Digest{guid});
+  std::erase_if(keys, [&](const SchemaKey& key) { return !WasUnder(state, key, "", until_ms); });
   for (const SchemaKey& key : keys) {
-    if (IsUnder(state, key, name)) return key;
+    if (WasUnder(state, key, name, until_ms)) return key;
   }
   return keys.empty() ? std::nullopt : std::optional(keys.front());
 }
@@ -53,18 +69,19 @@ Outcome<FoundVersion> FindVersion(const State& state, const std::string& subject
 }
 
 std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& id,
-                                    std::string_view subject) {
+                                    std::string_view subject, int64_t until_ms) {
   const SubjectParts parts = PartsOf(subject);
-  if (const Uuid* guid = std::get_if<Uuid>(&id)) return FindByGuid(state, *guid, parts.name);
+  if (const Uuid* guid = std::get_if<Uuid>(&id))
+    return FindByGuid(state, *guid, parts.name, until_ms);
   const SchemaKey named{std::string(parts.context), std::get<int32_t>(id)};
   const bool has_contexts = state.next_ids.size() > (state.next_ids.Contains("") ? 1U : 0U);
   if (has_contexts && !parts.is_qualified && !parts.name.empty()) {
     for (const auto& [context, next_id] : state.next_ids) {
       const SchemaKey key{context, named.id};
-      if (IsUnder(state, key, parts.name)) return key;
+      if (WasUnder(state, key, parts.name, until_ms)) return key;
     }
   }
-  return state.schemas.Contains(named) ? std::optional(named) : std::nullopt;
+  return WasUnder(state, named, "", until_ms) ? std::optional(named) : std::nullopt;
 }
 
 bool IsUnder(const State& state, const SchemaKey& key, std::string_view subject_name) {

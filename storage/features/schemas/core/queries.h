@@ -35,9 +35,9 @@ std::unexpected<Rejection> SubjectNotFound(std::string_view subject);
 
 // An id is looked for in the context that `subject` names. If it names none, the first context in
 // which that subject has the id counts, and otherwise the default one. `subject` may be empty, and
-// in any spelling.
+// in any spelling. Versions from after `until_ms` do not count.
 std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& id,
-                                    std::string_view subject);
+                                    std::string_view subject, int64_t until_ms = INT64_MAX);
 // Whether a version of that subject has the schema, in the schema's context. A soft-deleted version
 // counts, as it does for a read by id.
 bool IsUnder(const State& state, const SchemaKey& key, std::string_view subject_name);

@@ -68,6 +68,7 @@ void ApplyVersion(const VersionKey& key, const Value* value, State& state) {
   if (value == nullptr) return;
   const auto& stored = value->version();
   const Version version{stored.id(), stored.is_deleted(), stored.created_at_ms()};
+  state.registered_until_ms = std::max(state.registered_until_ms, version.created_at_ms);
   state.uses.Set({SchemaKeyOf(key, version), key}, {});
   state.bytes += BytesOf(key);
   state.versions.Set(key, version);

@@ -107,6 +107,9 @@ struct State {
   // No context gives out a lower id. See foreign_ids.h.
   int64_t first_id = 1;
 
+  // The highest created_at_ms. Each new version gets a higher one, so a time stands for a state.
+  int64_t registered_until_ms = 0;
+
   // These follow from the maps above.
   Index<SchemaKey, VersionKey> uses;
   Index<VersionKey, SchemaKey> referrers;
