@@ -262,7 +262,8 @@ TEST_F(SchemaLog, IsAFindingBeforeItsMemoryIsUsedUp) {
   RestartAllNodes();
   Answer<v1::RegisterSchemaResponse> response;
   for (int i = 0; i < 100 && response; ++i) {
-    response = Finish(StartRegistering("node-1", "first", "f" + std::to_string(i)));
+    const std::string name = "f" + std::to_string(i);
+    response = Finish(StartRegistering("node-1", name, name));
   }
   ASSERT_FALSE(response);
   EXPECT_THAT(response.error().message, HasSubstr("raise --schema_registry_memory_mib"));

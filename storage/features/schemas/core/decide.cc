@@ -388,6 +388,15 @@ Decision Decide(const Command& command, const DecisionLimits& limits, WallTime n
                          " MiB for schemas: raise --schema_registry_memory_mib on every node, or "
                          "delete schemas permanently"});
   }
+  const std::string& subject = command.registration().subject();
+  if (decision->result.is_new() && !command.registration().has_id() &&
+      BytesOfSubject(state, subject) > limits.bytes_max / 4) {
+    return Rejected(
+        {Code::kTooLarge,
+         "the versions of " + Quoted(subject) +
+             " take a quarter of the registry's memory, which is the most for one subject: delete "
+             "old ones permanently, and check what keeps changing the schema"});
+  }
   state = std::move(after);
   return *std::move(decision);
 }

@@ -141,6 +141,17 @@ bool Apply(Record record, State& state) {
   return false;
 }
 
+size_t BytesOfSubject(const State& state, const std::string& subject) {
+  size_t bytes = 0;
+  for (auto at = state.versions.LowerBound({subject, 0});
+       at != state.versions.end() && at->first.subject == subject; ++at) {
+    const SchemaKey key = SchemaKeyOf(at->first, at->second);
+    if (const StoredPtr* stored = state.schemas.Find(key))
+      bytes += BytesOf(at->first) + BytesOf(key, **stored);
+  }
+  return bytes;
+}
+
 void IndexDigests(State& state) {
   if (!std::exchange(state.defers_digests, false)) return;
   state.by_fingerprint = IndexBy(state, &node::v1::StoredSchema::fingerprint);

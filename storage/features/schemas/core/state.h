@@ -128,6 +128,9 @@ VersionKey TargetOf(const admin::v1::SchemaReference& reference, std::string_vie
 // Returns false, and changes nothing, if the key and the value are not of one known kind.
 [[nodiscard]] bool Apply(Record record, State& state);
 
+// What the versions of a subject take of State::bytes, if no other subject has their schemas.
+size_t BytesOfSubject(const State& state, const std::string& subject);
+
 // Digests come in random order, so each insertion misses the processor's cache at most levels of
 // the tree. Sorting all of them first halves the time to load a large registry.
 void IndexDigests(State& state);
