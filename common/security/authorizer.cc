@@ -22,6 +22,12 @@ AclIndex::Query QueryForPatternOf(const Acl& acl, std::string_view host, Operati
   return {host, operation, {acl.resource_type, acl.resource_name}, acl.pattern_type};
 }
 
+// That topic has the schemas of all subjects, so only who could change their ACLs may read it.
+bool ReadsAllSchemas(const AccessRequest& request) {
+  return request.operation == Operation::kRead && request.resource.type == ResourceType::kTopic &&
+         request.resource.name == "__weir_schemas";
+}
+
 }  // namespace
 
 class Authorizer::Rules {
@@ -51,6 +57,10 @@ class Authorizer::Rules {
     const AclIndex::Matches matches =
         Collect(request.identity, {request.host, request.operation, request.resource});
     if (matches.deny != nullptr) return {Basis::kDenyAcl, matches.deny};
+    if (ReadsAllSchemas(request) &&
+        !Decide({request.identity, request.host, Operation::kAlter, Resource::Cluster()})
+             .is_allowed())
+      return {Basis::kNoAllowAcl};
     if (matches.allow != nullptr) return {Basis::kAllowAcl, matches.allow};
     return {IsOpen(request.resource, PatternType::kLiteral) ? Basis::kNoAclFound
                                                             : Basis::kNoAllowAcl};
@@ -170,6 +180,8 @@ std::string Explain(const AccessRequest& request, const Decision& decision) {
     case Basis::kDenyAcl:
       return "denied by the ACL " + TextOf(*decision.acl);
     case Basis::kNoAllowAcl:
+      if (ReadsAllSchemas(request))
+        return "denied because the registry's log needs both READ on it and ALTER on the cluster";
       return "denied because no ACL allows " +
              TextOf(request.identity.principal, request.operation, request.resource);
     case Basis::kNotLoaded:

@@ -21,6 +21,11 @@ Instant WriteDeadline(const Registry& registry) {
 // An import chooses ids, which all subjects of a context share.
 Outcome<void> AuthorizeUpdate(const SubjectAccess& access,
                               const v1::UpdateSchemaSettingsRequest& request) {
+  if (const std::string& alias = request.settings().alias(); !alias.empty()) {
+    auto may =
+        access.Authorize(Operation::kRead, Canonical(alias, PartsOf(request.subject()).context));
+    if (!may) return may;
+  }
   const bool is_shared = PartsOf(request.subject()).name.empty() || request.has_source_max_id() ||
                          request.settings().mode() == Settings::MODE_IMPORT;
   return is_shared ? access.AuthorizeOnCluster(Operation::kAlterConfigs)

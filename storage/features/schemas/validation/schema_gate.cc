@@ -91,7 +91,8 @@ SchemaGate::Topic* SchemaGate::Find(const TopicId& id) {
   const metadata::Image& image = registry_.core().image();
   const metadata::Topic* topic = image.topics.Find(id);
   if (topic == nullptr) return nullptr;
-  auto rules = std::make_shared<const ValidationRules>(ValidationRulesOf(image, *topic));
+  auto rules = std::make_shared<ValidationRules>(ValidationRulesOf(image, *topic));
+  rules->hides_other_subjects = registry_.core().access->is_enforcing();
   // A counter has to exist before its first increase, or a monitor misses that.
   if (rules->is_on()) usage_.TallyOf(id, rules->only_counts);
   return &topics_.emplace(id, Topic{std::move(rules), registry_.is_loaded()}).first->second;

@@ -150,7 +150,12 @@ schema::Checked<void> BatchCheck::CheckField(const SplitRecord& record, schema::
   if (!rules_->checks_payloads) return {};
   const auto body = schema::BodyOf(*frame, resolution.parsed->format());
   if (!body) return std::unexpected(body.error());
-  return resolution.parsed->Validate(body->payload, body->indexes);
+  schema::Checked<void> valid = resolution.parsed->Validate(body->payload, body->indexes);
+  if (valid || !resolution.is_hidden || valid.error().is_undecidable) return valid;
+  return std::unexpected(schema::Problem{
+      "", "it does not pass the schema " + std::to_string(resolution.key.id),
+      "the details are withheld, because that schema is not under the topic's own subject",
+      valid.error().is_over_limit});
 }
 
 void BatchCheck::AddUnreadable(const Reading& reading) {

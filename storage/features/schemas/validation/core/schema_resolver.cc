@@ -87,16 +87,22 @@ bool IsUnderOrAliased(const State& state, const SchemaKey& key, const std::strin
 Resolution ResolveAs(const SchemaClaim& claim, const SchemaKey& key, const Sources& sources) {
   const auto subject = SubjectFor(claim, key, sources);
   if (!subject) return subject.error();
+  const std::string own = schema::DefaultSubjectOf(sources.rules.topic, claim.part);
+  const bool is_hidden = sources.rules.hides_other_subjects &&
+                         (!key.context.empty() || !IsUnder(sources.state, key, own));
   if (!IsUnderOrAliased(sources.state, key, *subject)) {
     return NotRegistered(
         "the schema with " + IdText(claim.id) + " is not registered under the subject " +
-            Quoted(*subject),
+            (is_hidden && *subject != own ? "of its record name" : Quoted(*subject)),
         "register it there, or give the producer the same strategy as the topic's " +
             StrategySetting(claim.part));
   }
   if (!sources.rules.checks_payloads) return {.key = key};
   const auto parsed = sources.parse(key);
-  return {.is_unchecked = !parsed, .key = key, .parsed = parsed.value_or(nullptr)};
+  return {.is_unchecked = !parsed,
+          .is_hidden = is_hidden,
+          .key = key,
+          .parsed = parsed.value_or(nullptr)};
 }
 
 Resolution ResolveAnew(const SchemaClaim& claim, const Sources& sources) {

@@ -37,6 +37,8 @@ struct Resolution {
   bool lacks_indexes = false;
   // The rules need the schema parsed, which has failed. That is not the fault of the record.
   bool is_unchecked = false;
+  // An error must not quote the schema.
+  bool is_hidden = false;
   SchemaKey key = {};
   // It is set if the rules check payloads.
   schema::SchemaPtr parsed = {};

@@ -26,6 +26,8 @@ struct ValidationRules {
   bool only_counts = false;
   // As metadata::SchemaContextOf.
   std::string context = {};
+  // ACLs are enforced, so a producer may not be allowed to read the schemas of other subjects.
+  bool hides_other_subjects = false;
 
   const PartRule& Of(schema::Part part) const { return part == schema::Part::kKey ? key : value; }
   bool is_on() const { return key.is_validated || value.is_validated; }
