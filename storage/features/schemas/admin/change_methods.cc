@@ -36,7 +36,7 @@ Outcome<void> AuthorizeUpdate(const SubjectAccess& access,
 
 Call<v1::DeleteSchemasResponse> DeleteSchemas(Registry* registry, host::Caller caller,
                                               v1::DeleteSchemasRequest request) {
-  const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kDeleteSchemas.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kDeleteSchemas.name);
   // An alias is not followed, so that a deletion destroys only what it names.
   const Outcome<std::string> subject = CheckSubject(request.subject());
   if (!subject) co_return std::unexpected(subject.error());
@@ -61,8 +61,7 @@ Call<v1::DeleteSchemasResponse> DeleteSchemas(Registry* registry, host::Caller c
 
 Call<v1::UpdateSchemaSettingsResponse> UpdateSchemaSettings(
     Registry* registry, host::Caller caller, v1::UpdateSchemaSettingsRequest request) {
-  const SubjectAccess access(*registry->core().access, caller,
-                             v1::Schemas::kUpdateSchemaSettings.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kUpdateSchemaSettings.name);
   const Outcome<Command> command = PlanUpdate(request);
   if (!command) co_return std::unexpected(command.error());
   const std::string& scope = command->settings().subject();

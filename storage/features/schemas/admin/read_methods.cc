@@ -14,15 +14,40 @@ namespace {
 namespace v1 = admin::v1;
 using security::Operation;
 
-template <class Read, class Result = std::invoke_result_t<Read, const State&>>
-host::Task<Result> ReadNow(Registry* registry, Read read) {
-  co_return read(registry->state());
-}
+// How many items the strand authorizes in one turn.
+constexpr int kListedPerTurn = 1'000;
 
-// Runs `read(state)`, and confirms a miss.
-template <class Read>
-auto Reading(Registry* registry, Read read) {
-  return ConfirmingMisses(registry, [registry, read] { return ReadNow(registry, read); });
+auto& ItemsOf(v1::ListSubjectsResponse& page) { return *page.mutable_subjects(); }
+auto& ItemsOf(v1::ListSchemaVersionsResponse& page) { return *page.mutable_versions(); }
+VersionKey KeyOf(const v1::SchemaVersion& item) { return {item.subject(), item.version()}; }
+VersionKey KeyOf(const v1::ListSubjectsResponse::Subject& item) { return KeyOf(item.latest()); }
+
+// A work thread walks the registry, and the strand leaves out what the caller may not see. The next
+// page begins with an item that it may see, because the token names that.
+template <class Request, class Response>
+Call<Response> ListShown(Registry* registry, const SubjectAccess* access, Operation operation,
+                         Request request, Outcome<Response> (*list)(const State&, const Request&)) {
+  const State state = registry->state();
+  const int size =
+      request.page_size() == 0 ? kPageSizeDefault : std::min(request.page_size(), kPageSizeMax);
+  if (size > 0) request.set_page_size(std::min(size + 1, kListedPerTurn));
+  Response shown;
+  for (size_t bytes = 0;; request.set_page_size(kListedPerTurn)) {
+    auto walk = [state, request, list] { return list(state, request); };
+    Outcome<Response> part = co_await host::Computed(registry->core().host.work, std::move(walk));
+    if (!part) co_return part;
+    for (auto& item : ItemsOf(*part)) {
+      if (!access->Shows(operation, KeyOf(item).subject)) continue;
+      if (ItemsOf(shown).size() == size || bytes >= kPageBytesMax) {
+        shown.set_next_page_token(PageTokenOf(KeyOf(item)));
+        co_return shown;
+      }
+      bytes += item.ByteSizeLong();
+      ItemsOf(shown).Add(std::move(item));
+    }
+    if (part->next_page_token().empty()) co_return shown;
+    request.set_page_token(part->next_page_token());
+  }
 }
 
 // Charges the response to the caller's quota.
@@ -36,38 +61,40 @@ Call<Response> Delivered(Registry* registry, const host::Caller& caller,
   co_return response;
 }
 
-Outcome<v1::GetSchemaResponse> ReadSchema(const Registry& registry, const SubjectAccess& access,
-                                          const v1::GetSchemaRequest& request) {
-  const State& state = registry.state();
-  const Outcome<SchemaKey> key = FindSchema(state, request);
-  if (!key) return std::unexpected(key.error());
-  if (auto may = access.AuthorizeSchema(state, *key); !may) return std::unexpected(may.error());
-  const node::v1::StoredSchema& stored = StoredAt(state, *key);
+// The arguments of these two outlive their tasks.
+Call<v1::GetSchemaResponse> ReadSchema(const Registry& registry, const SubjectAccess& access,
+                                       const v1::GetSchemaRequest& request) {
+  const Outcome<SchemaKey> key = FindSchema(registry.state(), request);
+  if (!key) co_return std::unexpected(key.error());
+  const node::v1::StoredSchema& stored = StoredAt(registry.state(), *key);
   v1::GetSchemaResponse response;
   response.set_id(key->id);
   response.set_guid(schema::GuidText(Digest::Of(stored.guid()).bits));
   response.set_context(key->context.empty() ? "." : key->context);
   *response.mutable_schema() = stored.schema();
   response.set_max_id(registry.MaxIdOf(key->context));
-  return response;
+  Outcome<void> may = co_await access.AuthorizeSchema(registry.state(), *key);
+  if (may) co_return response;
+  // A denial is confirmed like a miss, because the subject that gives the right may be new.
+  may.error().is_miss = may.error().code == Code::kForbidden;
+  co_return std::unexpected(may.error());
 }
 
-Outcome<v1::GetSchemaVersionResponse> ReadVersion(const State& state, const SubjectAccess& access,
-                                                  const std::string& subject,
-                                                  const v1::GetSchemaVersionRequest& request) {
+Call<v1::GetSchemaVersionResponse> ReadVersion(State state, const SubjectAccess& access,
+                                               const std::string& subject,
+                                               const v1::GetSchemaVersionRequest& request) {
   const Outcome<FoundVersion> found = FindVersion(state, subject, request);
-  const auto may = access.AuthorizeVersion(state, found ? found->key : VersionKey{subject});
-  if (!may) {
+  const VersionKey key = found ? found->key : VersionKey{subject};
+  if (auto may = co_await access.AuthorizeVersion(state, key); !may) {
     // The version or what references it may be new, and only a confirmed denial is final.
-    Rejection denial = may.error();
-    denial.is_miss = request.version() > 0;
-    return std::unexpected(denial);
+    may.error().is_miss = request.version() > 0;
+    co_return std::unexpected(may.error());
   }
-  if (!found) return std::unexpected(found.error());
+  if (!found) co_return std::unexpected(found.error());
   v1::GetSchemaVersionResponse response;
   *response.mutable_version() =
       Described(*found, StoredAt(state, found->schema_key()), Detail::kWhole);
-  return response;
+  co_return response;
 }
 
 // Authorizes the subject that the request names, and puts it into its canonical spelling.
@@ -88,19 +115,15 @@ Call<void> ResolveListed(Registry* registry, const SubjectAccess& access, Operat
 
 Call<v1::GetSchemaResponse> GetSchema(Registry* registry, host::Caller caller,
                                       v1::GetSchemaRequest request) {
-  const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kGetSchema.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kGetSchema.name);
   if (const auto topic = TopicOf(request.subject())) {
     const std::string subject = InContextOfTopic(*registry, std::string(*topic), request.subject());
     request.set_subject(PartsOf(subject).is_qualified ? subject
                                                       : Unaliased(registry->state(), subject));
   }
-  // A schema never changes, so a hit needs no refresh. A denial is confirmed like a miss, because
-  // the subject that gives the right may be new.
-  auto response = co_await Reading(registry, [&](const State&) {
-    auto read = ReadSchema(*registry, access, request);
-    if (!read && read.error().code == Code::kForbidden) read.error().is_miss = true;
-    return read;
-  });
+  // A schema never changes, so a hit needs no refresh.
+  auto response =
+      co_await ConfirmingMisses(registry, [&] { return ReadSchema(*registry, access, request); });
   if (response && (request.serialized() || request.resolved())) {
     const std::string context = response->context() == "." ? "" : response->context();
     const auto serialized = co_await Reformat(
@@ -112,12 +135,12 @@ Call<v1::GetSchemaResponse> GetSchema(Registry* registry, host::Caller caller,
 
 Call<v1::GetSchemaVersionResponse> GetSchemaVersion(Registry* registry, host::Caller caller,
                                                     v1::GetSchemaVersionRequest request) {
-  const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kGetSchemaVersion.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kGetSchemaVersion.name);
   const Outcome<std::string> subject = co_await ResolveSubject(
       registry, InContextOfTopic(*registry, request.topic(), request.subject()));
   if (!subject) co_return std::unexpected(subject.error());
-  auto response = co_await Reading(
-      registry, [&](const State& state) { return ReadVersion(state, access, *subject, request); });
+  auto response = co_await ConfirmingMisses(
+      registry, [&] { return ReadVersion(registry->state(), access, *subject, request); });
   if (response && (request.serialized() || request.resolved())) {
     const auto serialized = co_await Reformat(registry, PartsOf(*subject).context,
                                               {request.serialized(), request.resolved()},
@@ -129,41 +152,47 @@ Call<v1::GetSchemaVersionResponse> GetSchemaVersion(Registry* registry, host::Ca
 
 Call<v1::ListSubjectsResponse> ListSubjects(Registry* registry, host::Caller caller,
                                             v1::ListSubjectsRequest request) {
-  const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kListSubjects.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kListSubjects.name);
   if (auto fresh = co_await registry->Refresh(); !fresh) co_return std::unexpected(fresh.error());
-  const Shows shows = [&](const auto& subject) {
-    return access.Shows(Operation::kDescribe, subject);
-  };
-  co_return co_await Delivered(registry, caller, ListSubjects(registry->state(), request, shows));
+  auto response =
+      co_await ListShown(registry, &access, Operation::kDescribe, request, ListSubjects);
+  co_return co_await Delivered(registry, caller, std::move(response));
 }
 
 Call<v1::ListSchemaVersionsResponse> ListSchemaVersions(Registry* registry, host::Caller caller,
                                                         v1::ListSchemaVersionsRequest request) {
-  const SubjectAccess access(*registry->core().access, caller,
-                             v1::Schemas::kListSchemaVersions.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kListSchemaVersions.name);
   const Operation operation = request.include_schemas() ? Operation::kRead : Operation::kDescribe;
   const Outcome<void> resolved = co_await ResolveListed(registry, access, operation, &request);
   if (!resolved) co_return std::unexpected(resolved.error());
-  const Shows shows = [&](const auto& subject) { return access.Shows(operation, subject); };
-  auto response = co_await Reading(
-      registry, [&](const State& state) { return ListVersions(state, request, shows); });
+  auto response = co_await ConfirmingMisses(
+      registry, [&] { return ListShown(registry, &access, operation, request, ListVersions); });
   co_return co_await Delivered(registry, caller, std::move(response));
 }
 
 Call<v1::ListSchemaContextsResponse> ListSchemaContexts(Registry* registry, host::Caller caller,
                                                         v1::ListSchemaContextsRequest) {
-  const SubjectAccess access(*registry->core().access, caller,
-                             v1::Schemas::kListSchemaContexts.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kListSchemaContexts.name);
   if (auto fresh = co_await registry->Refresh(); !fresh) co_return std::unexpected(fresh.error());
-  co_return ListContexts(registry->state(), [&](const std::string& subject) {
-    return access.Shows(Operation::kDescribe, subject);
-  });
+  v1::ListSchemaContextsResponse response;
+  response.add_contexts(".");
+  v1::ListSubjectsRequest first;
+  first.set_deleted(v1::DELETED_SCHEMAS_INCLUDED);
+  first.set_page_size(1);
+  for (const auto contexts = registry->state().next_ids;
+       const auto& [context, next_id] : contexts) {
+    if (context.empty()) continue;
+    first.set_prefix(Canonical("", context));
+    const auto page =
+        co_await ListShown(registry, &access, Operation::kDescribe, first, ListSubjects);
+    if (page && !page->subjects().empty()) response.add_contexts(context);
+  }
+  co_return response;
 }
 
 Call<v1::GetSchemaSettingsResponse> GetSchemaSettings(Registry* registry, host::Caller caller,
                                                       v1::GetSchemaSettingsRequest request) {
-  const SubjectAccess access(*registry->core().access, caller,
-                             v1::Schemas::kGetSchemaSettings.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kGetSchemaSettings.name);
   const Outcome<std::string> scope = CheckScope(request.subject());
   if (!scope) co_return std::unexpected(scope.error());
   Outcome<void> may;

@@ -39,18 +39,19 @@ Call<std::string> Admit(Registry* registry, const host::Caller& caller, const Su
 }
 
 // Whoever may read a schema may read its references, so a reference must not widen the rights.
-Outcome<void> AuthorizeReferences(const Offer& offer, const State& state) {
+Call<void> AuthorizeReferences(const Offer& offer, const State& state) {
   for (const auto& reference : offer.schema.references()) {
     const VersionKey target = TargetOf(reference, PartsOf(offer.subject).context);
-    if (auto may = offer.access.AuthorizeVersion(state, target); !may) return may;
+    if (auto may = co_await offer.access.AuthorizeVersion(state, target); !may) co_return may;
   }
-  return {};
+  co_return Outcome<void>();
 }
 
 // Only a registration has a `version`.
 Call<Candidate> PrepareOffer(Offer offer, State state, TextForm form,
                              std::optional<int32_t> version = {}) {
-  if (auto may = AuthorizeReferences(offer, state); !may) co_return std::unexpected(may.error());
+  if (auto may = co_await AuthorizeReferences(offer, state); !may)
+    co_return std::unexpected(may.error());
   auto prepare = [state, subject = offer.subject, schema = offer.schema, form,
                   version](ParsedSchemas& parsed) mutable {
     Outcome<Candidate> candidate = Prepare(state, parsed, subject, std::move(schema), form);
@@ -236,7 +237,7 @@ Call<Response> InForm(Offer offer, bool is_serialized, Outcome<Response> respons
 
 Call<v1::RegisterSchemaResponse> RegisterSchema(Registry* registry, host::Caller caller,
                                                 v1::RegisterSchemaRequest request) {
-  const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kRegisterSchema.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kRegisterSchema.name);
   const auto subject = co_await Admit(registry, caller, access, Operation::kWrite, request);
   if (!subject) co_return std::unexpected(subject.error());
   const Offer offer{registry, access, *subject, request.schema()};
@@ -246,7 +247,7 @@ Call<v1::RegisterSchemaResponse> RegisterSchema(Registry* registry, host::Caller
 
 Call<v1::LookUpSchemaResponse> LookUpSchema(Registry* registry, host::Caller caller,
                                             v1::LookUpSchemaRequest request) {
-  const SubjectAccess access(*registry->core().access, caller, v1::Schemas::kLookUpSchema.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kLookUpSchema.name);
   const auto subject = co_await Admit(registry, caller, access, Operation::kRead, request);
   if (!subject) co_return std::unexpected(subject.error());
   const Offer offer{registry, access, *subject, request.schema()};
@@ -257,8 +258,7 @@ Call<v1::LookUpSchemaResponse> LookUpSchema(Registry* registry, host::Caller cal
 
 Call<v1::TestCompatibilityResponse> TestCompatibility(Registry* registry, host::Caller caller,
                                                       v1::TestCompatibilityRequest request) {
-  const SubjectAccess access(*registry->core().access, caller,
-                             v1::Schemas::kTestCompatibility.name);
+  const SubjectAccess access(*registry, caller, v1::Schemas::kTestCompatibility.name);
   const auto subject = co_await Admit(registry, caller, access, Operation::kRead, request);
   if (!subject) co_return std::unexpected(subject.error());
   const Offer offer{registry, access, *subject, request.schema()};

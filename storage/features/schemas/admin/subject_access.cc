@@ -2,10 +2,12 @@
 #include "storage/features/schemas/admin/subject_access.h"
 
 #include <algorithm>
+#include <deque>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "common/host/sleep.h"
 #include "storage/features/schemas/core/subject.h"
 
 namespace weir::registry {
@@ -58,52 +60,67 @@ Outcome<void> SubjectAccess::AuthorizeOnCluster(Operation operation) const {
   return Authorize(Need{operation, Resource::Cluster()});
 }
 
-std::optional<std::string> SubjectAccess::FindReadable(const State& state,
-                                                       std::vector<VersionKey> versions) const {
+host::Task<std::optional<std::string>> SubjectAccess::FindReadable(
+    State state, std::variant<SchemaKey, VersionKey> start) const {
+  // A common type can have thousands of uses.
+  constexpr int kStepsPerTurn = 500;
+  host::Strand& strand = registry_.core().host.strand;
+  int steps = 0;
   std::set<SchemaKey> seen;
-  for (size_t i = 0; i < versions.size(); ++i) {
-    if (Decide(NeedFor(Operation::kRead, versions[i].subject)).is_allowed()) {
-      return versions[i].subject;
+  for (std::deque left = {std::move(start)}; !left.empty(); left.pop_front()) {
+    if (const auto* key = std::get_if<SchemaKey>(&left.front())) {
+      for (auto at = state.uses.LowerBound({*key, {}});
+           at != state.uses.end() && at->first.from == *key; ++at) {
+        if (Decide(NeedFor(Operation::kRead, at->first.to.subject)).is_allowed())
+          co_return at->first.to.subject;
+        left.emplace_back(at->first.to);
+        if (++steps % kStepsPerTurn == 0) co_await host::Yield(strand, &registry_.lifetime());
+      }
+      continue;
     }
-    for (const SchemaKey& referrer : Linked(state.referrers, versions[i])) {
-      if (!seen.insert(referrer).second) continue;
-      std::ranges::move(Linked(state.uses, referrer), std::back_inserter(versions));
+    const VersionKey& version = std::get<VersionKey>(left.front());
+    for (auto at = state.referrers.LowerBound({version, {}});; ++at) {
+      if (++steps % kStepsPerTurn == 0) co_await host::Yield(strand, &registry_.lifetime());
+      if (at == state.referrers.end() || at->first.from != version) break;
+      if (seen.insert(at->first.to).second) left.emplace_back(at->first.to);
     }
   }
-  return std::nullopt;
+  co_return std::nullopt;
 }
 
-Outcome<void> SubjectAccess::AuthorizeSchema(const State& state, const SchemaKey& key) const {
-  if (!control_.is_enabled()) return {};
-  const std::vector<VersionKey> uses = Linked(state.uses, key);
-  if (uses.empty()) return AuthorizeOnCluster(Operation::kDescribeConfigs);
-  auto allowed =
-      Authorize(Operation::kRead, FindReadable(state, uses).value_or(uses.front().subject));
-  if (allowed || allowed.error().code != Code::kForbidden) return allowed;
+host::Task<Outcome<void>> SubjectAccess::AuthorizeSchema(const State& state,
+                                                         const SchemaKey& key) const {
+  if (!control_.is_enabled()) co_return Outcome<void>();
+  std::string first;
+  ForEachLink(state.uses, key, {},
+              [&](const VersionKey& use) { return first = use.subject, false; });
+  if (first.empty()) co_return AuthorizeOnCluster(Operation::kDescribeConfigs);
+  auto allowed = Authorize(Operation::kRead, (co_await FindReadable(state, key)).value_or(first));
+  if (allowed || allowed.error().code != Code::kForbidden) co_return allowed;
   // The denial would otherwise name another team's subject.
   allowed.error().hints.erase("resource");
   allowed.error().message = "not authorized: " + access::IdentityOf(caller_).principal +
                             " may READ no subject that has the schema " + std::to_string(key.id);
-  return allowed;
+  co_return allowed;
 }
 
-Outcome<void> SubjectAccess::AuthorizeVersion(const State& state, const VersionKey& key) const {
-  if (!control_.is_enabled()) return {};
+host::Task<Outcome<void>> SubjectAccess::AuthorizeVersion(const State& state,
+                                                          const VersionKey& key) const {
+  if (!control_.is_enabled()) co_return Outcome<void>();
   const bool is_denied = Decide({Operation::kRead, Resource::Subject(key.subject)}).basis ==
                          security::Decision::Basis::kDenyAcl;
-  if (is_denied) return Authorize(Operation::kRead, key.subject);
-  return Authorize(Operation::kRead, FindReadable(state, {key}).value_or(key.subject));
+  if (is_denied || Decide(NeedFor(Operation::kRead, key.subject)).is_allowed())
+    co_return Authorize(Operation::kRead, key.subject);
+  co_return Authorize(Operation::kRead, (co_await FindReadable(state, key)).value_or(key.subject));
 }
 
 bool SubjectAccess::Shows(Operation operation, const std::string& subject) const {
   return !control_.is_enforcing() || Decide(NeedFor(operation, subject)).is_allowed();
 }
 
-bool SubjectAccess::ShowsSchema(const State& state, const SchemaKey& key) const {
-  if (!control_.is_enforcing()) return true;
-  const std::vector<VersionKey> uses = Linked(state.uses, key);
-  if (uses.empty()) return Decide({Operation::kDescribeConfigs, Resource::Cluster()}).is_allowed();
-  return FindReadable(state, uses).has_value();
+host::Task<bool> SubjectAccess::ShowsSchema(const State& state, const SchemaKey& key) const {
+  if (!control_.is_enforcing()) co_return true;
+  co_return (co_await FindReadable(state, key)).has_value();
 }
 
 }  // namespace weir::registry

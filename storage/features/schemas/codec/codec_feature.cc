@@ -24,8 +24,7 @@ Call<FoundVersion> FindChosenVersion(Registry* registry, const storage::JsonToEn
   const Outcome<std::string> subject =
       co_await ResolveSubject(registry, InContextOfTopic(*registry, field->topic, named));
   if (!subject) co_return std::unexpected(subject.error());
-  const SubjectAccess access(*registry->core().access, field->caller,
-                             admin::v1::Records::kProduceRecord.name);
+  const SubjectAccess access(*registry, field->caller, admin::v1::Records::kProduceRecord.name);
   const Outcome<void> allowed = access.Authorize(security::Operation::kRead, *subject);
   if (!allowed) co_return std::unexpected(allowed.error());
   co_return co_await ConfirmingMisses(

@@ -47,7 +47,9 @@ host::Task<Answer<void>> RegistryDecoding::RunUntilSettled(std::shared_ptr<Regis
   std::set<SchemaKey> denied;
   while (true) {
     const DecoderPtr decoder = co_await self->RunOnce(work, job, denied);
-    if (!is_current && self->IsInDoubt(*decoder)) {
+    std::set<SchemaKey> unreadable = co_await self->FindDenied(decoder);
+    // The subject that gives the right may be new.
+    if (!is_current && (!unreadable.empty() || self->IsInDoubt(*decoder))) {
       const Outcome<void> caught_up = co_await self->CatchUp();
       if (!caught_up) co_return std::unexpected(RefusalOf(caught_up.error()));
       is_current = self->has_caught_up_ = true;
@@ -55,10 +57,8 @@ host::Task<Answer<void>> RegistryDecoding::RunUntilSettled(std::shared_ptr<Regis
     }
     const size_t denied_before = denied.size();
     if (self->confirmed_.size() > kConfirmedSchemasMax) self->confirmed_.clear();
-    for (const SchemaKey& key : decoder->named()) {
-      if (!self->MayRead(*decoder, key)) denied.insert(key);
-      if (is_current) self->confirmed_.insert(key);
-    }
+    denied.merge(unreadable);
+    if (is_current) self->confirmed_.insert(decoder->named().begin(), decoder->named().end());
     if (denied.size() == denied_before) co_return Answer<void>();
   }
 }
@@ -83,22 +83,25 @@ host::Task<Outcome<void>> RegistryDecoding::CatchUp() {
 }
 
 bool RegistryDecoding::IsInDoubt(const SnapshotDecoder& decoder) const {
-  // The topic's subject may just have got the same id in another context, or the subject that gives
-  // the right may be new.
+  // The topic's subject may just have got the same id in another context.
   const auto is_doubtful = [&](const SchemaKey& key) {
-    return (!confirmed_.contains(key) && !OwnSubjectOf(decoder, key)) || !MayRead(decoder, key);
+    return !confirmed_.contains(key) && !OwnSubjectOf(decoder, key);
   };
   const bool has_view = decoder.state().registered_until_ms >= reader_.registered_until.ms;
   return (decoder.miss_count() > 0 && !has_view) ||
          std::ranges::any_of(decoder.named(), is_doubtful);
 }
 
-bool RegistryDecoding::MayRead(const SnapshotDecoder& decoder, const SchemaKey& key) const {
-  const SubjectAccess access(*registry_.core().access, reader_.caller, /*action=*/{});
-  // A schema such as "string" can be under thousands of subjects, so the likely one comes first.
-  const std::optional<std::string> own = OwnSubjectOf(decoder, key);
-  return (own && access.Shows(security::Operation::kRead, *own)) ||
-         access.ShowsSchema(decoder.state(), key);
+host::Task<std::set<SchemaKey>> RegistryDecoding::FindDenied(DecoderPtr decoder) const {
+  const SubjectAccess access(registry_, reader_.caller, /*action=*/{});
+  std::set<SchemaKey> denied;
+  for (const SchemaKey& key : decoder->named()) {
+    // A schema such as "string" can be under thousands of subjects, so the likely one comes first.
+    const std::optional<std::string> own = OwnSubjectOf(*decoder, key);
+    if (own && access.Shows(security::Operation::kRead, *own)) continue;
+    if (!co_await access.ShowsSchema(decoder->state(), key)) denied.insert(key);
+  }
+  co_return denied;
 }
 
 }  // namespace weir::registry

@@ -34,7 +34,7 @@ class RegistryDecoding final : public storage::Decoding,
   host::Task<Outcome<void>> CatchUp();
   // Whether a newer state could give another result.
   bool IsInDoubt(const SnapshotDecoder& decoder) const;
-  bool MayRead(const SnapshotDecoder& decoder, const SchemaKey& key) const;
+  host::Task<std::set<SchemaKey>> FindDenied(DecoderPtr decoder) const;
 
   Registry& registry_;
   const storage::TopicReader reader_;

@@ -189,10 +189,15 @@ std::optional<VersionKey> SurvivingUse(const State& state, const SchemaKey& key,
 
 Outcome<void> CheckUnreferenced(const State& state, const Doomed& doomed, bool is_permanent) {
   for (const auto& [key, version] : doomed) {
-    for (const SchemaKey& referrer : Linked(state.referrers, key)) {
-      if (!SurvivingUse(state, referrer, doomed, is_permanent)) continue;
+    std::optional<SchemaKey> referrer;
+    ForEachLink(state.referrers, key, {}, [&](const SchemaKey& each) {
+      if (SurvivingUse(state, each, doomed, is_permanent)) referrer = each;
+      return !referrer;
+    });
+    if (referrer) {
       return Reject(Code::kStillReferenced, NameOfVersion(key) + " is referenced by the schema " +
-                                                std::to_string(referrer.id) + ": delete that one " +
+                                                std::to_string(referrer->id) +
+                                                ": delete that one " +
                                                 (is_permanent ? "permanently first" : "first"));
     }
   }

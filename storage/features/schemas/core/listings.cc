@@ -15,9 +15,6 @@ namespace {
 
 namespace v1 = admin::v1;
 
-constexpr int kPageSizeDefault = 100;
-constexpr int kPageSizeMax = 10'000;
-constexpr size_t kPageBytesMax = 2 << 20;
 constexpr std::string_view kAnyContext = ":*:";
 
 // A token names the first version of its page: "VERSION:SUBJECT".
@@ -43,7 +40,7 @@ class Page {
   // False if the page is full. The next one then begins with `key`.
   bool HasRoomFor(const VersionKey& key) {
     if (left_ > 0 && bytes_ < kPageBytesMax) return true;
-    next_token_ = std::to_string(key.version) + ":" + key.subject;
+    next_token_ = PageTokenOf(key);
     return false;
   }
   void Count(const google::protobuf::MessageLite& item) {
@@ -166,15 +163,14 @@ Outcome<FoundVersion> FindVersion(const State& state, const std::string& subject
 }
 
 Outcome<v1::ListSubjectsResponse> ListSubjects(const State& state,
-                                               const v1::ListSubjectsRequest& request,
-                                               const Shows& shows) {
+                                               const v1::ListSubjectsRequest& request) {
   Outcome<Page> page = Page::Of(request);
   if (!page) return std::unexpected(page.error());
   v1::ListSubjectsResponse response;
   const auto add = [&](std::vector<FoundVersion> versions) {
     const FoundVersion highest = versions.back();
     std::erase_if(versions, [](const FoundVersion& each) { return each.version.is_deleted; });
-    if (!IsListed(versions.empty(), request.deleted()) || !shows(highest.key.subject)) return true;
+    if (!IsListed(versions.empty(), request.deleted())) return true;
     if (!page->HasRoomFor(highest.key)) return false;
     const FoundVersion& latest = versions.empty() ? highest : versions.back();
     const Settings settings = EffectiveSettings(state, latest.key.subject);
@@ -193,8 +189,7 @@ Outcome<v1::ListSubjectsResponse> ListSubjects(const State& state,
 }
 
 Outcome<v1::ListSchemaVersionsResponse> ListVersions(const State& state,
-                                                     const v1::ListSchemaVersionsRequest& request,
-                                                     const Shows& shows) {
+                                                     const v1::ListSchemaVersionsRequest& request) {
   Outcome<Page> page = Page::Of(request);
   if (!page) return std::unexpected(page.error());
   const Detail detail = request.include_schemas() ? Detail::kWhole : Detail::kTypeOnly;
@@ -206,7 +201,6 @@ Outcome<v1::ListSchemaVersionsResponse> ListVersions(const State& state,
     for (auto at = versions.begin(); at != versions.end(); ++at) {
       const bool is_latest = at + 1 == versions.end() || at[1].key.subject != at->key.subject;
       if (at->key < page->first() || (request.latest_only() && !is_latest)) continue;
-      if (!shows(at->key.subject)) continue;
       if (!page->HasRoomFor(at->key)) return false;
       page->Count(*response.add_versions() =
                       Described(*at, StoredAt(state, at->schema_key()), detail));
@@ -221,21 +215,6 @@ Outcome<v1::ListSchemaVersionsResponse> ListVersions(const State& state,
     return std::unexpected(selected.error());
   }
   response.set_next_page_token(page->next_token());
-  return response;
-}
-
-v1::ListSchemaContextsResponse ListContexts(const State& state, const Shows& shows) {
-  v1::ListSchemaContextsResponse response;
-  response.add_contexts(".");
-  for (const auto& entry : state.next_ids) {
-    const std::string& context = entry.first;
-    if (context.empty()) continue;
-    ForEachSubject(state, Canonical("", context), "", [&](const std::vector<FoundVersion>& some) {
-      if (!shows(some.front().key.subject)) return true;
-      response.add_contexts(context);
-      return false;
-    });
-  }
   return response;
 }
 

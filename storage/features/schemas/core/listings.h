@@ -2,7 +2,6 @@
 // The registry's versions, subjects and contexts as the admin API returns them. Pure.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -10,8 +9,14 @@
 
 namespace weir::registry {
 
-// Whether the caller may see a subject.
-using Shows = std::function<bool(const std::string& subject)>;
+inline constexpr int kPageSizeDefault = 100;
+inline constexpr int kPageSizeMax = 10'000;
+inline constexpr size_t kPageBytesMax = 2 << 20;
+
+// Of the page that begins with this version.
+inline std::string PageTokenOf(const VersionKey& key) {
+  return std::to_string(key.version) + ":" + key.subject;
+}
 
 enum class Detail : uint8_t { kTypeOnly, kWhole };
 
@@ -23,12 +28,10 @@ Outcome<SchemaKey> FindSchema(const State& state, const admin::v1::GetSchemaRequ
 Outcome<FoundVersion> FindVersion(const State& state, const std::string& subject,
                                   const admin::v1::GetSchemaVersionRequest& request);
 
-Outcome<admin::v1::ListSubjectsResponse> ListSubjects(const State& state,
-                                                      const admin::v1::ListSubjectsRequest& request,
-                                                      const Shows& shows);
+Outcome<admin::v1::ListSubjectsResponse> ListSubjects(
+    const State& state, const admin::v1::ListSubjectsRequest& request);
 // The subjects in `request` are in their canonical spelling.
 Outcome<admin::v1::ListSchemaVersionsResponse> ListVersions(
-    const State& state, const admin::v1::ListSchemaVersionsRequest& request, const Shows& shows);
-admin::v1::ListSchemaContextsResponse ListContexts(const State& state, const Shows& shows);
+    const State& state, const admin::v1::ListSchemaVersionsRequest& request);
 
 }  // namespace weir::registry

@@ -29,7 +29,7 @@ void Feed(std::string_view input) {
     merged = registry::Merged(merged, *canonical);
     registry::PropertyOf(merged, "owner");
   }
-  CHECK(registry::ListSubjects(state, {}, [](const std::string&) { return true; }).has_value());
+  CHECK(registry::ListSubjects(state, {}).has_value());
 }
 
 }  // namespace

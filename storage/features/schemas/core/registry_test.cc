@@ -117,9 +117,8 @@ class RegistryCore : public testing::Test {
   std::vector<std::string> List(const std::string& text) {
     auto request = FromText<v1::ListSchemaVersionsRequest>(text + " page_size: 1");
     std::vector<std::string> listed;
-    const Shows shows = [](const std::string& subject) { return subject != "secret"; };
     for (bool has_more = true; has_more; has_more = !request.page_token().empty()) {
-      const auto page = ListVersions(state_, request, shows).value();
+      const auto page = ListVersions(state_, request).value();
       for (const auto& each : page.versions()) {
         listed.push_back(each.subject() + "/" + std::to_string(each.version()));
       }
@@ -152,8 +151,6 @@ TEST_F(RegistryCore, GivesEachContextItsOwnIds) {
   EXPECT_EQ(FindSchema(state_, 1, "b"), SchemaKey(".test", 1));
   EXPECT_EQ(FindSchema(state_, 1, ":.:b"), SchemaKey("", 1));
   EXPECT_EQ(FindSchema(state_, 1, ":.other:"), std::nullopt);
-  EXPECT_THAT(ListContexts(state_, [](const auto&) { return true; }).contexts(),
-              ElementsAre(".", ".test"));
 }
 
 TEST_F(RegistryCore, KeepsASoftDeletedSchemaReadableAndCountsItsVersion) {
@@ -337,7 +334,7 @@ TEST_F(RegistryCore, RejectsGrowthBeyondItsMemoryButStillDeletes) {
 }
 
 TEST_F(RegistryCore, ListsByPrefixContextAndSchema) {
-  for (const char* subject : {"ab", "b", "secret", ":.x:ac"}) Register(subject, Avro(""));
+  for (const char* subject : {"ab", "b", ":.x:ac"}) Register(subject, Avro(""));
   Register("ab", Avro(Field("x")));
   Register("ab", Avro(Field("y")));
   Delete("ab", 3);

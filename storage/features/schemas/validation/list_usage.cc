@@ -41,8 +41,8 @@ host::Task<Answer<UsageFilter>> AuthorizedFilter(Registry* registry, const host:
   if (request.subject().empty()) co_return filter;
   const Outcome<std::string> subject = co_await ResolveSubject(registry, request.subject());
   if (!subject) co_return std::unexpected(RefusalOf(subject.error()));
-  const auto allowed = SubjectAccess(*core.access, caller, kListUsageAction)
-                           .Authorize(Operation::kDescribe, *subject);
+  const auto allowed =
+      SubjectAccess(*registry, caller, kListUsageAction).Authorize(Operation::kDescribe, *subject);
   if (!allowed) co_return std::unexpected(RefusalOf(allowed.error()));
   filter.subject = *subject;
   co_return filter;
@@ -90,9 +90,10 @@ bool CopyShown(const Rows& all, Shows shows, Rows& shown) {
   return false;
 }
 
-ListSchemaUsageResponse ShownUsage(const ListSchemaUsageResponse& all,
-                                   access::AccessControl& control, const host::Caller& caller) {
-  const SubjectAccess subjects(control, caller, kListUsageAction);
+ListSchemaUsageResponse ShownUsage(const ListSchemaUsageResponse& all, const Registry& registry,
+                                   const host::Caller& caller) {
+  access::AccessControl& control = *registry.core().access;
+  const SubjectAccess subjects(registry, caller, kListUsageAction);
   access::ListingFilter topics(control, caller, kListUsageAction, Operation::kDescribe,
                                security::ResourceType::kTopic);
   const auto shows_topic = [&](const auto& row) { return topics.Shows(row.topic()); };
@@ -119,7 +120,7 @@ host::Task<Answer<ListSchemaUsageResponse>> ListSchemaUsage(Registry* registry, 
   const Answer<UsageFilter> filter = co_await AuthorizedFilter(registry, caller, request);
   if (!filter) co_return std::unexpected(filter.error());
   const ListSchemaUsageResponse all = co_await GatherUsage(registry, *filter);
-  co_return ShownUsage(all, *registry->core().access, caller);
+  co_return ShownUsage(all, *registry, caller);
 }
 
 }  // namespace weir::registry
