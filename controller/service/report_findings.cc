@@ -254,6 +254,15 @@ void FindSchemaRegistryProblems(const HealthFacts& facts, Findings& findings) {
       Add(findings, Finding::SEVERITY_UNHEALTHY, "schema_registry_unavailable", "nodes/" + node,
           message);
     }
+    for (const auto& [topic, gap] :
+         std::map(registry.validation_gaps().begin(), registry.validation_gaps().end())) {
+      std::ostringstream message;
+      message << Legible(gap)
+              << ". weir schema register --dry-run tells why. Register a corrected version and "
+                 "delete this one, or set weir.schema.validation.scope=id";
+      Add(findings, Finding::SEVERITY_WARNING, "schema_validation_incomplete", "topics/" + topic,
+          message);
+    }
     if (registry.bytes() > 0) {
       std::ostringstream message;
       message << "schemas take " << (registry.bytes() >> 10) << " of the "

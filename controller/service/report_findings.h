@@ -15,7 +15,7 @@ void FindSlowHandovers(const HealthFacts& facts, Findings& findings);
 void FindStuckRoutes(const HealthFacts& facts, Findings& findings);
 // "dead_letters_held" and "queue_stalled".
 void FindStalledQueues(const HealthFacts& facts, Findings& findings);
-// "schema_registry_unavailable" and "schema_registry_full".
+// "schema_registry_unavailable", "schema_registry_full" and "schema_validation_incomplete".
 void FindSchemaRegistryProblems(const HealthFacts& facts, Findings& findings);
 // "mirror_stuck", "mirror_not_copied" and "mirror_source_written".
 void FindMirrorProblems(const HealthFacts& facts, Findings& findings);

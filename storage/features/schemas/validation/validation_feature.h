@@ -5,6 +5,7 @@
 
 #include "proto/node/node_schema_usage.pb.h"
 #include "storage/features/schemas/replica/registry.h"
+#include "storage/features/schemas/validation/gap_watch.h"
 #include "storage/features/schemas/validation/schema_gate.h"
 #include "storage/shard/feature.h"
 
@@ -14,7 +15,7 @@ class ValidationFeature final : public storage::FeatureOf<ValidationFeature> {
  public:
   // `registry` outlives it.
   explicit ValidationFeature(Registry& registry)
-      : FeatureOf(registry.core()), registry_(registry), gate_(registry) {}
+      : FeatureOf(registry.core()), registry_(registry), gate_(registry), gaps_(registry) {}
 
   void Start(storage::FeaturePorts& ports) override {
     if (shards_.front() != this) gate_.ShareBufferWith(shards_.front()->gate_);
@@ -23,7 +24,11 @@ class ValidationFeature final : public storage::FeatureOf<ValidationFeature> {
   void ImageReceived(const metadata::Image& before, const metadata::Image& after) override {
     gate_.ImageChanged(before, after);
   }
-  void Tick() override { gate_.Tick(); }
+  void Tick() override {
+    gate_.Tick();
+    gaps_.Tick();
+  }
+  void ReportHealth(node::v1::HealthReport& report) override { gaps_.Report(report); }
 
   host::Methods ClientMethods() override;
   host::Methods InternalMethods() override;
@@ -36,6 +41,7 @@ class ValidationFeature final : public storage::FeatureOf<ValidationFeature> {
 
   Registry& registry_;
   SchemaGate gate_;
+  GapWatch gaps_;
 };
 
 }  // namespace weir::registry
