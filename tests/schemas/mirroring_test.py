@@ -60,8 +60,37 @@ class Mirroring(unittest.TestCase):
         last = old.register(":.test:orders-key", '"int"')["id"]
         target.weir("mirror", "promote", "move")
         self.assertEqual(contents(new), contents(old))
-        self.assertEqual(new.register("own", '"int"')["id"], later + 1)
-        self.assertEqual(new.register(":.test:own", '"bytes"')["id"], last + 1)
+        self.assertGreater(new.register("own", '"int"')["id"], later + 1_000_000)
+        self.assertGreater(new.register(":.test:own", '"bytes"')["id"], last + 1_000_000)
+
+    def test_records_keep_their_schemas_through_a_recreation_and_a_failover(self):
+        source, node, old = self.start_cluster()
+        target, _, new = self.start_cluster()
+        source.weir("topic", "create", "orders", "-p", "1")
+        options = ["--source", node["kafka"], "--source-registry", node["schema_registry"]]
+        target.weir("mirror", "create", "dr", *options, "--sync-interval", "200ms")
+
+        def recreate(size):
+            for subject in ("orders-value", "parts") if size > 1 else ():
+                for permanent in ("false", "true"):
+                    old.call(f"DELETE /subjects/{subject}?permanent={permanent}")
+            old.register("parts", PART | {"size": size})
+            reference = {"name": "Part", "subject": "parts", "version": 1}
+            old.register("orders-value", WHOLE, references=[reference])
+            source.run("weir", "produce", "orders", "--value-schema", given=f'["{"x" * size}"]')
+
+        def shows(text):
+            self.assertIn(text, target.run("weir", "consume", "orders"))
+
+        recreate(1)
+        eventually(lambda: shows('["x"]'))
+        recreate(2)
+        eventually(lambda: shows('["x"]\n["xx"]'))
+        source.run("weir", "produce", "orders", given="\0\0\0\0\5lost")
+        eventually(lambda: shows("lost"))
+        printed = target.run("sh", "-c", "weir mirror failover dr -y 2>&1")
+        self.assertRegex(printed, r"\b5\b.*carry this id")
+        self.assertGreater(new.register("own", '"int"')["id"], 1_000_000)
 
     def test_a_secured_source_is_read_with_its_login_and_a_conflict_is_named(self):
         source, target = (SecuredCluster(self.enterContext(Stage())).start() for _ in range(2))

@@ -10,9 +10,10 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from tests.schemas.rest_listener import Listener, Migrating, Secured
+from tests.schemas.rest_migrants import Migrants
 from tests.schemas.rest_routes import Routes
 
-__all__ = ["Listener", "Migrating", "Routes", "Secured"]
+__all__ = ["Listener", "Migrants", "Migrating", "Routes", "Secured"]
 
 
 def run_all() -> bool:

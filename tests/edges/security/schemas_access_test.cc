@@ -98,8 +98,9 @@ TEST_F(SchemasAccess, AReferenceCanBeReadWithItsSchemaButOpensNothingToItsAuthor
   for (const char* method : {"RegisterSchema", "TestCompatibility"}) {
     EXPECT_TRUE(Ask("team", method, "orders-value", kWhole).is_denied()) << method;
   }
-  ASSERT_TRUE(
-      Ask("team", "UpdateSchemaSettings", "orders-key", "settings { alias: 'parts' }").status.ok());
+  const std::string alias = "settings { alias: 'parts' }";
+  EXPECT_TRUE(Ask("team", "UpdateSchemaSettings", "orders-key", alias).is_denied());
+  ASSERT_TRUE(Ask(kAdmin, "UpdateSchemaSettings", "orders-key", alias).status.ok());
   EXPECT_TRUE(Ask("team", "GetSchemaVersion", "orders-key").is_denied());
   ASSERT_TRUE(Ask(kAdmin, "RegisterSchema", "orders-value", kWhole).status.ok());
   EXPECT_TRUE(Ask("team", "GetSchemaVersion", "parts", "version: 1").status.ok());
@@ -126,6 +127,20 @@ TEST_F(SchemasAccess, ASchemaCountsAgainstTheCallersQuota) {
   Wait(std::chrono::milliseconds(50));
   EXPECT_EQ(Ask("team", "RegisterSchema", "orders-key", large).reason(),
             "THROTTLING_QUOTA_EXCEEDED");
+}
+
+TEST_F(SchemasAccess, APageTokenNamesNoHiddenSubject) {
+  AddUser("team", {OnSubject("b", Operation::kRead), OnSubject("e", Operation::kRead)});
+  for (const char* subject : {"a", "b", "c", "d", "e", ":.other:f"})
+    Ask(kAdmin, "RegisterSchema", subject, kPart);
+  const auto page = CallAdmin("team", "Schemas/ListSubjects", "page_size: 1")
+                        .As<admin::v1::ListSubjectsResponse>();
+  EXPECT_EQ(page.subjects_size(), 1);
+  EXPECT_EQ(page.next_page_token(), "1:e");
+  EXPECT_THAT(CallAdmin("team", "Schemas/ListSchemaContexts", "")
+                  .As<admin::v1::ListSchemaContextsResponse>()
+                  .contexts(),
+              testing::ElementsAre("."));
 }
 
 }  // namespace

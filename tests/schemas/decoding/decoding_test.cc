@@ -256,7 +256,7 @@ TEST_F(Decoding, ProduceRecordEncodesJsonWithASubjectThatTheCallerMayRead) {
   EXPECT_EQ(all[0].value(), Order(order, "Oslo", 5));
   EXPECT_EQ(all[0].decoded_key().json(), "7");
   EXPECT_FALSE(all[1].has_value());
-  EXPECT_EQ(all[2].decoded_value().json(), R"({"name":"x"})");
+  EXPECT_EQ(all[2].decoded_value().json(), R"({"@type":"B","name":"x"})");
 }
 
 TEST_F(Decoding, ARouteWaitsUntilItsNodeHasHeardOfAnId) {
@@ -314,6 +314,55 @@ TEST_F(Decoding, ARouteDoesNotTakeANewIdOfAContextForAnOldOne) {
   cluster_.world().network().HealAll();
   AwaitRouted(2);
   EXPECT_THAT(Consume("large"), ElementsAre(Order(id, "Lima", 40)));
+}
+
+TEST_F(Decoding, ARoutesNextLeaderIgnoresASchemaThatItsPredecessorDidNotHave) {
+  const int32_t next = Register("orders-key", R"("long")") + 1;
+  CreateRoute();
+  // The target refuses its record, so the route stays before both.
+  Configure("topics/large", {{"max.message.bytes", "1"}});
+  Send("orders", {Order(next + 1, "Nice", 40), R"({"total": 11})", Order(next, "Lima", 40)});
+  AwaitRoute([](const v1::Route& route) { return !route.stuck_reason().empty(); });
+  ASSERT_EQ(Consume("broken").size(), 2U);
+  ASSERT_EQ(Register("orders-value", kOrderSchema), next);
+  RestartAllNodes();
+  Configure("topics/large", {{"max.message.bytes", "9999"}});
+  Send("orders", {Order(next, "Graz", 45)});
+  AwaitRouted(4);
+  EXPECT_THAT(Consume("large"), ElementsAre(R"({"total": 11})", Order(next, "Graz", 45)));
+}
+
+TEST_F(Decoding, ARouteUsesANewContextForTheRecordsAfterTheChange) {
+  const int32_t id = Register("orders-value", kSalarySchema);
+  ASSERT_EQ(Register(":.shop:Order", kOrderSchema), id);
+  Allow(Operation::kRead, Resource::Subject("*"));
+  CreateRoute();
+  Send("orders", {Order(id, "Oslo", 40)});
+  AwaitRouted(1);
+  Ask(v1::Routes::kPauseRoute, "name: 'routes/large'");
+  ASSERT_TRUE(changes_.AwaitNodes());
+  Send("orders", {Order(id, "Bern", 40)});
+  Configure("topics/orders", {{"confluent.schema.validation.context.name", ".shop"}});
+  ASSERT_TRUE(changes_.AwaitNodes());
+  Send("orders", {Order(id, "Lima", 40)});
+  Ask(v1::Routes::kResumeRoute, "name: 'routes/large'");
+  AwaitRouted(3);
+  EXPECT_THAT(Consume("large"), ElementsAre(Order(id, "Lima", 40)));
+}
+
+TEST_F(Decoding, NeitherValidationNorTheLogRevealsAnotherTeamsSchema) {
+  v1::ProduceRecordRequest cut;
+  cut.set_value(Order(Register("Salary", kSalarySchema), "Bo", 40).substr(0, 8));
+  Configure("topics/orders", {{"confluent.value.schema.validation", "true"},
+                              {"confluent.value.subject.name.strategy", "RecordNameStrategy"},
+                              {"weir.schema.validation.scope", "payload"}});
+  Allow(Operation::kRead, Resource::Topic("*"));
+  EXPECT_THAT(ErrorOf(v1::Records::kProduceRecord, "name: 'topics/orders' " + cut.DebugString()),
+              AllOf(HasSubstr("INVALID_RECORD"), Not(HasSubstr("bonus"))));
+  EXPECT_THAT(ErrorOf(v1::Records::kSearchRecords, "name: 'topics/__weir_schemas'"),
+              HasSubstr("AUTHORIZATION"));
+  Allow(Operation::kAlter, Resource::Cluster());
+  EXPECT_EQ(ErrorOf(v1::Records::kSearchRecords, "name: 'topics/__weir_schemas'"), "none");
 }
 
 TEST_F(Decoding, ARouteIsHeldByASchemaThatItsOwnerMayNotRead) {

@@ -422,5 +422,25 @@ TEST_F(RegistryCore, KeepsTheSchemasThatWereParsedLast) {
   EXPECT_EQ(owner.Get(state_, {"", 3}).value()->RecordName({}), "Other");
 }
 
+TEST_F(RegistryCore, ChoosesIdsFarAboveAllForeignOnes) {
+  limits_.has_foreign_records = true;
+  const int32_t first = Register("a", Avro(Field("a"))).id();
+  EXPECT_GT(first, 1'000'000);
+  EXPECT_EQ(Register("b", Avro(Field("b"))).id(), first + 1);
+  ASSERT_EQ(Update("source_max_id: 7000000"), Code::kNone);
+  EXPECT_GT(Register(":.new:c", Avro(Field("c"))).id(), 8'000'000);
+  ASSERT_EQ(Update("subject: ':.full:' source_max_id: 2147483647"), Code::kNone);
+  EXPECT_EQ(CodeOf(Register(":.full:d", Avro(Field("d")))), Code::kNotPermitted);
+  EXPECT_EQ(CodeOf(Register("d", Avro(Field("d")))), Code::kNone);
+}
+
+TEST_F(RegistryCore, LeavesMemoryForOtherSubjects) {
+  limits_.bytes_max = 40'000;
+  for (int i = 0; i < 50; ++i) Register("runaway", Avro(Field("f" + std::to_string(i))));
+  EXPECT_EQ(CodeOf(Register("runaway", Avro(Field("g")))), Code::kTooLarge);
+  EXPECT_EQ(Register("runaway", Avro(Field("f0"))).version(), 1);
+  EXPECT_EQ(CodeOf(Register("other", Avro(Field("g")))), Code::kNone);
+}
+
 }  // namespace
 }  // namespace weir::registry

@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The schemas and habits that applications bring from another registry."""
+
+import json
+import unittest
+
+from tests.schemas.registry import PlainCluster
+from tests.schemas.rest_routes import body, record
+from tests.stage.stage import eventually
+
+VALIDATED = ["confluent.value.schema.validation=true", "weir.schema.validation.scope=payload"]
+
+
+def proto(text):
+    return {"schemaType": "PROTOBUF", "schema": 'syntax = "proto3"; ' + text}
+
+
+class Migrants(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(PlainCluster(nodes=1)).bootstrap()
+        cls.registry = cls.cluster.registry(1)
+        eventually(lambda: cls.registry.call("PUT /config", {"normalize": False}))
+
+    def post(self, subject, sent):
+        return self.registry.call(f"POST /subjects/{subject}/versions", sent)
+
+    def import_one(self, subject, number, sent):
+        self.registry.call(f"PUT /mode/{subject}", {"mode": "IMPORT"})
+        entry = self.post(subject, sent | {"id": number})
+        self.registry.call(f"DELETE /mode/{subject}")
+        return entry
+
+    def create(self, topic, *settings):
+        options = (f"--config={each}" for each in (*VALIDATED, *settings))
+        self.cluster.weir("topic", "create", topic, "-p", "1", *options)
+
+    def send(self, topic, number, payload):
+        """Returns what produce and then consume print."""
+        (self.cluster.folder / "value").write_bytes(number.to_bytes(5) + payload)
+        line = f"weir produce {topic} --single-record <value; weir consume {topic} -o -1"
+        return self.cluster.run("sh", "-c", f"({line}) 2>&1 | cat -v")
+
+    def test_an_unparsable_schema_is_served_and_its_records_are_not_blamed(self):
+        sent = proto("message M { string userid = 1; string user_id = 2; }")
+        self.assertEqual(self.registry.error("POST /subjects/new/versions", sent)[0], 42201)
+        self.assertIn("cannot parse", self.import_one("odd-value", 900, sent)["warning"])
+        self.assertEqual(self.registry.call("GET /schemas/ids/900")["schema"], sent["schema"])
+        self.assertNotIn(
+            " ", self.registry.call("GET /schemas/ids/900?format=serialized")["schema"]
+        )
+        self.assertEqual(self.post("odd-value", sent)["id"], 900)
+        self.create("odd")
+        self.assertRegex(self.send("odd", 900, b"\0\n\3ada"), "(?s)cannot parse.*ada")
+        eventually(
+            lambda: self.assertIn(
+                "schema_validation_incomplete", str(self.cluster.weir("cluster", "health"))
+            )
+        )
+
+    def test_a_legacy_namespace_is_decoded_and_can_evolve(self):
+        self.import_one("cdc-value", 901, body(record("prod-db.2024.Value", "a")))
+        self.assertEqual(self.post("cdc-value", body(record("prod-db.2024.Value")))["version"], 2)
+        self.create("cdc")
+        self.assertIn('{"a":7}', self.send("cdc", 901, b"\x0e"))
+
+    def test_only_confluents_options_need_no_import(self):
+        self.post("tags", proto('message M { int32 a = 1 [(confluent.field_meta).tags = "x"]; }'))
+        sent = proto("message M { int32 a = 1 [(validate.rules).int32.gt = 1]; }")
+        self.assertEqual(self.registry.error("POST /subjects/new/versions", sent)[0], 42201)
+        self.assertNotIn("warning", self.import_one("rules", 902, sent))
+
+    def test_a_schema_is_found_with_its_references_written_out(self):
+        self.post("part", body(record("Part", "a")))
+        reference = {"name": "Part", "subject": "part", "version": 1}
+        first = self.post("whole", body(["null", "Part"], references=[reference]))
+        inlined = ["null", record("Part", "a")]
+        self.assertEqual(self.post("whole", body(inlined)), first)
+        self.assertEqual(self.registry.call("POST /subjects/whole", body(inlined)), first)
+        resolved = self.registry.call(f"GET /schemas/ids/{first['id']}?format=resolved")
+        self.assertEqual(json.loads(resolved["schema"]), inlined)
+
+    def test_the_place_of_a_map_changes_neither_the_id_nor_the_message(self):
+        labels = "map<string, string> labels = 1;"
+        nested = "message A { int32 a = 1; } message B { int32 b = 1; int32 c = 2; }"
+        first = self.post("maps-value", proto(f"message E {{ {labels} {nested} }}"))
+        self.assertEqual(
+            self.post("maps-value", proto(f"message E {{ {nested} {labels} }}")), first
+        )
+        self.create("maps")
+        self.assertIn("may be E.A or E.B", self.send("maps", first["id"], b"\4\0\2\x08\7"))
+        self.assertIn('"@type":"E.B"', self.send("maps", first["id"], b"\4\0\2\x10\7"))
+
+    def test_the_version_minus_one_rolls_back_once(self):
+        good, bad = body(record("R", "a")), body(record("R", "a", "opt"))
+        sent = [good, bad, good, good | {"version": -1}, good | {"version": -1}, good]
+        self.assertEqual([self.post("back", each)["version"] for each in sent], [1, 2, 1, 3, 3, 3])
+        later = self.post("back", body(record("R")))
+        self.assertEqual(later["metadata"], {"properties": {"confluent:version": "4"}})
+        found = self.registry.call("POST /subjects/back", body(record("R"), metadata={}))
+        self.assertEqual(found, later)
+
+    def test_a_topic_uses_only_the_context_that_it_names(self):
+        self.import_one("placed-value", 903, body(record("Click", "views")))
+        self.import_one(":.old:placed-value", 903, body(record("Refund", "cents")))
+        self.import_one(":.sandbox:placed-value", 904, body("int"))
+        self.create("placed", "confluent.schema.validation.context.name=.old")
+        self.assertIn('{"cents":7}', self.send("placed", 903, b"\x0e"))
+        self.assertIn("in the topic's context", self.send("placed", 904, b"\x0e"))
+        self.cluster.run("weir", "produce", "placed", "--value-schema", given='{"cents": 1}')
+
+    def test_all_contexts_inherit_from_the_global_one(self):
+        self.registry.call("PUT /config/:.__GLOBAL:", {"compatibility": "NONE"})
+        self.addCleanup(self.registry.call, "DELETE /config/:.__GLOBAL:")
+        for each in ("int", "string"):
+            self.post(":.any:free", body(each))
+        refused = self.registry.error("POST /subjects/:.__GLOBAL:x/versions", body("int"))
+        self.assertEqual(refused[0], 42208)
