@@ -89,6 +89,7 @@ void Deployment::ConfigureCoordinators(Site& site) {
 void Deployment::BootStandby() {
   const SiteShape shape{.disks = primary_->shape().disks,
                         .threads_max = primary_->shape().threads_max,
+                        .has_registry = plan_.Has(Feature::kSchemas),
                         .has_mirror_listener = true};
   const uint64_t seed = chance_.Next();
   standby_ = std::make_unique<Site>(seed, shape, std::make_shared<sim::SimBucket>(seed), now(),

@@ -390,6 +390,11 @@ void AuditCopy(Deployment& deployment, ProducerId producer) {
   deployment.history().cutover.switched_at = deployment.now();
   deployment.SwitchSites();
   deployment.WriteAsNewProducer(producer);
+  if (deployment.plan().Has(Feature::kSchemas)) {
+    SchemaClient client(deployment.workload());
+    deployment.Require(deployment.site().Finish(client.RegisterAtStandby()),
+                       "the standby's registry does not respond");
+  }
   deployment.StartApplications();
   deployment.RunBetween(200, 600);
   Audit(deployment);

@@ -181,6 +181,25 @@ Task<bool> SchemaClient::List(size_t node, bool is_final) {
   co_return true;
 }
 
+Task<void> SchemaClient::RegisterAtStandby() {
+  std::set<int32_t> ids;
+  for (const SchemaOffer& offer : history_.offers) {
+    if (offer.subject == kRecordSubject && offer.registered_at != kNever) ids.insert(offer.id.id);
+  }
+  for (int i = 0; i < kBurstClients; ++i) {
+    const OfferId id = Note(kRecordSubject, "a", "int");
+    admin::v1::RegisterSchemaRequest request;
+    request.set_subject(kRecordSubject);
+    request.mutable_schema()->set_text(AvroTextOf(id, history_.offers[id]));
+    std::ignore =
+        co_await Call<admin::v1::RegisterSchemaResponse>(DrawNode(), "RegisterSchema", request);
+  }
+  for (const int32_t id : ids) {
+    if (co_await LookUp({"", id}, DrawNode()) && !history_.lookups.back().found)
+      history_.lookups.pop_back();
+  }
+}
+
 Task<void> SchemaClient::ReadAll(bool is_final) {
   constexpr Duration kPause = std::chrono::milliseconds(100);
   std::set<SchemaId> ids;

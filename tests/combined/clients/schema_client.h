@@ -24,6 +24,10 @@ class SchemaClient {
   // a call until it has a response.
   Task<void> ReadAll(bool is_final);
 
+  // At a standby, which has the source's records and none of its schemas: registers some, and notes
+  // what the ids of those records mean there.
+  Task<void> RegisterAtStandby();
+
  private:
   Task<void> Evolve();
   void StartRivals();

@@ -55,6 +55,9 @@ class SchemaLedger {
     if (owner == offer) return;
     Report("id reused", offer,
            "has the id " + std::to_string(id.id) + ", as has schema " + std::to_string(owner));
+    const auto is_written_with_it = [&](const auto& record) { return record.schema == owner; };
+    if (std::ranges::any_of(history_.records, is_written_with_it))
+      Report("record misread", offer, "decodes the records of schema " + std::to_string(owner));
   }
 
   bool HasRecordOf(OfferId offer, WallTime now) const {
