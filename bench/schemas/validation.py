@@ -121,8 +121,8 @@ class Bench:
         self.registry: str = nodes[0]["schema_registry"]
         self.pids = [each["pid"] for each in nodes]
 
-    def register(self, subject: str, name: str) -> int:
-        body = json.dumps({"schema": FORMATS[name].schema, "schemaType": name}).encode()
+    def register(self, subject: str, name: str, schema: str) -> int:
+        body = json.dumps({"schema": schema, "schemaType": name}).encode()
         request = urllib.request.Request(
             f"{self.registry}/subjects/{subject}/versions",
             body,
@@ -133,7 +133,9 @@ class Bench:
 
     def write_values(self, name: str) -> pathlib.Path:
         """The schema has the same id under the subjects of all three topics."""
-        (schema_id,) = {self.register(f"{name}-{scope}-value", name) for scope in SCOPES}
+        (schema_id,) = {
+            self.register(f"{name}-{scope}-value", name, FORMATS[name].schema) for scope in SCOPES
+        }
         prefix = struct.pack(">bi", 0, schema_id)
         rng = random.Random(1)
         encode = FORMATS[name].encode
