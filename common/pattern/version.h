@@ -14,7 +14,7 @@ enum class Version : int32_t {
   kEventBridge = 2,
   // A key or a value that names a schema is seen decoded, so a key can be any JSON.
   kSchemas = 3,
-  // Decoded JSON names the branch of an ambiguous Avro union, and a Protobuf message.
+  // Decoded JSON has "@type", which tells the kinds of record in a union or a file apart.
   kTaggedUnions = 4,
 };
 

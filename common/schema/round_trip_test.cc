@@ -80,7 +80,7 @@ class RoundTrip : public testing::Test {
       return {Named("record") + "'fields':[{'name':'" + name + "','type':" + inner.type + "}]}",
               inner.payloads};
     for (std::string& each : inner.payloads)
-      each = Long(1) + (kind == 0 ? Text(name) : "") + each + Long(0);
+      each = Long(1) + (kind == 0 ? Text(name == "x" ? "@type" : name) : "") + each + Long(0);
     return {(kind == 0 ? "{'type':'map','values':" : "{'type':'array','items':") + inner.type + "}",
             inner.payloads};
   }

@@ -34,6 +34,9 @@ enum class JsonStyle : uint8_t {
   kExact,
   // The same with Avro's dates, times and timestamps as ISO 8601 strings.
   kIsoTimes,
+  // For patterns. It has "@type", but wraps no value, so that a path leads to the same in each
+  // branch.
+  kNamed,
   // For routes of pattern version 3. It names no union branch and no message.
   kUntagged,
 };
@@ -57,11 +60,13 @@ class Schema {
   virtual std::string SerializedText() const { return Text(); }
   // For format=resolved: an Avro schema with the types of its references written out.
   virtual std::string ResolvedText() const { return Text(); }
-  // Unlike NormalizedText, it is also equal if one schema writes out what the other references, or
-  // has its map fields elsewhere among its nested messages.
-  virtual std::string EquivalenceText() const { return NormalizedText(); }
+  // Whether a client with `other` can use this schema's id, although the normalized texts differ:
+  // it writes out what this one references, or has its map fields later among its nested messages.
+  virtual bool StandsFor(const Schema& /*other*/) const { return false; }
   // The full name of the record or message, or the title of a JSON schema. Empty if there is none.
   virtual std::string RecordName(MessageIndexes indexes) const = 0;
+  // The names of all Protobuf messages that a client can mean by these indexes.
+  virtual std::vector<std::string> PossibleNames(MessageIndexes /*indexes*/) const { return {}; }
   // An upper estimate of the memory that it holds, without that of its references.
   virtual size_t memory_bytes() const = 0;
 

@@ -82,14 +82,15 @@ class Migrants(unittest.TestCase):
 
     def test_the_place_of_a_map_changes_neither_the_id_nor_the_message(self):
         labels = "map<string, string> labels = 1;"
-        nested = "message A { int32 a = 1; } message B { int32 b = 1; int32 c = 2; }"
+        nested = "message A { int32 a = 1; string s = 2; } message B { int32 b = 1; int32 c = 2; }"
         first = self.post("maps-value", proto(f"message E {{ {labels} {nested} }}"))
-        self.assertEqual(
-            self.post("maps-value", proto(f"message E {{ {nested} {labels} }}")), first
-        )
+        moved = proto(f"message E {{ {nested} {labels} }}")
+        self.assertEqual(self.registry.call("POST /subjects/maps-value?normalize=true", moved), first)
         self.create("maps")
         self.assertIn("may be E.A or E.B", self.send("maps", first["id"], b"\4\0\2\x08\7"))
         self.assertIn('"@type":"E.B"', self.send("maps", first["id"], b"\4\0\2\x10\7"))
+        own = self.post("maps-value", moved)["id"]
+        self.assertIn('"@type":"E.B"', self.send("maps", own, b"\4\0\2\x08\7"))
 
     def test_the_version_minus_one_rolls_back_once(self):
         good, bad = body(record("R", "a")), body(record("R", "a", "opt"))

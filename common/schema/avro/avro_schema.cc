@@ -36,7 +36,9 @@ class AvroSchema final : public Schema {
   std::string Text() const override { return PrintSchema(graph_); }
   std::string NormalizedText() const override { return PrintNormalized(graph_); }
   std::string ResolvedText() const override { return PrintResolved(graph_, false); }
-  std::string EquivalenceText() const override { return PrintResolved(graph_, true); }
+  bool StandsFor(const Schema& other) const override {
+    return PrintResolved(graph_, true) == PrintResolved(From(other).graph_, true);
+  }
 
   std::string RecordName(MessageIndexes) const override {
     return root_.kind == Kind::kRecord ? root_.full_name : "";

@@ -124,8 +124,17 @@ class JsonOutput {
   void Tag(const Node& type, size_t branch, size_t start) {
     const std::string_view value(json_.data() + start, at_);
     if (style_ == JsonStyle::kUntagged || !NeedsTag(type, branch, value)) return;
-    scratch_.append("{\"").append(BranchName(*type.branches[branch])).append("\":").append(value) +=
-        '}';
+    const Node& chosen = *type.branches[branch];
+    if (chosen.kind == Kind::kRecord) {
+      scratch_.append(R"({"@type":")")
+          .append(chosen.full_name)
+          .append(chosen.fields.empty() ? "\"" : "\",")
+          .append(value.substr(1));
+    } else if (style_ == JsonStyle::kNamed) {
+      return;
+    } else {
+      scratch_.append("{\"").append(BranchName(chosen)).append("\":").append(value) += '}';
+    }
     at_ -= value.size();
     FlushScratch();
   }

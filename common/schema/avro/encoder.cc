@@ -49,6 +49,11 @@ std::optional<size_t> FindWrappedBranch(const JsonValue& value, const Node& type
   return by_simple_name;
 }
 
+bool IsTypeOf(const JsonValue& member, const Node& record) {
+  return member.name == "@type" && member.is_string() && record.kind == Kind::kRecord &&
+         member.text() == record.full_name;
+}
+
 // In the order of the rules in encoder.h.
 std::vector<Choice> ListChoices(const JsonValue& value, const Node& type, Spelling spelling) {
   std::vector<Choice> plain;
@@ -56,6 +61,11 @@ std::vector<Choice> ListChoices(const JsonValue& value, const Node& type, Spelli
     if (HasShapeOf(value, *type.branches[i])) plain.push_back({i, &value, spelling});
   }
   if (spelling == Spelling::kDefault) return plain;
+  const auto named = std::ranges::find(value.children(), "@type", &JsonValue::name);
+  for (const Choice& each : plain) {
+    if (named != value.children().end() && IsTypeOf(*named, *type.branches[each.branch]))
+      return {each};
+  }
   if (value.is_string()) {
     std::ranges::sort(plain, {}, [&](const Choice& each) {
       return std::pair(type.branches[each.branch]->time != nullptr, each.branch);
@@ -166,6 +176,7 @@ class Encoder {
     size_t matches = 0;
     const JsonValue* unknown = nullptr;
     for (const JsonValue& member : object.children()) {
+      if (IsTypeOf(member, record)) continue;
       const Field* field = record.FindField(member.name);
       if (field == nullptr) {
         if (unknown == nullptr && spelling != Spelling::kDefault) unknown = &member;

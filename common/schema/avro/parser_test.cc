@@ -180,7 +180,7 @@ TEST(AvroParser, PrintsReferencedTypesByNameAndKeepsThemAlive) {
   EXPECT_EQ(events->Text(), Json("['shop.Order','pay.Money']"));
   EXPECT_EQ(events->RecordName({}), "");
   EXPECT_EQ(events->Decode(std::string("\0\4", 2), {}).value(),
-            Json("{'shop.Order':{'total':{'cents':2}}}"));
+            Json("{'@type':'shop.Order','total':{'cents':2}}"));
 }
 
 TEST(AvroParser, RejectsReferencesThatDisagree) {

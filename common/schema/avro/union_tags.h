@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides where JSON names the branch of a union, as in {"shop.Created": {...}}: only where the
-// value alone could belong to another branch. Pure.
+// Decides where JSON names the branch of a union, as in {"long": 7} or a record's member "@type":
+// only where the value alone could belong to another branch. Pure.
 #pragma once
 
 #include <cstddef>

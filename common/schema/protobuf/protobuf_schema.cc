@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 #include <google/protobuf/stubs/logging.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -30,7 +31,7 @@ struct CompiledFile {
   // A serialized FileDescriptorProto.
   std::string descriptor;
   TypeTable types;
-  // Empty if it is the normalized text.
+  // In Order::kMapsFirst. Empty without a map field.
   std::string equivalence_text = {};
   // Why it is compiled without its custom options.
   Checked<void> options = {};
@@ -49,8 +50,22 @@ class ProtobufSchema final : public Schema {
   Format format() const override { return Format::kProtobuf; }
   std::string Text() const override { return file_.text; }
   std::string NormalizedText() const override { return file_.normalized_text; }
-  std::string EquivalenceText() const override {
-    return file_.equivalence_text.empty() ? file_.normalized_text : file_.equivalence_text;
+  // A higher index than here would not be among those of CandidateMessages.
+  bool StandsFor(const Schema& other) const override {
+    const CompiledFile& theirs = Of(other).file_;
+    const auto keeps_index = [&](const auto& entry) {
+      const MessageType* their = theirs.types.FindMessage(entry.first);
+      return their == nullptr ||
+             std::ranges::equal(their->indexes, entry.second.indexes, std::less_equal());
+    };
+    return !file_.equivalence_text.empty() && file_.equivalence_text == theirs.equivalence_text &&
+           std::ranges::all_of(file_.types.messages, keeps_index);
+  }
+  std::vector<std::string> PossibleNames(MessageIndexes indexes) const override {
+    std::vector<std::string> names;
+    for (const MessageType* each : CandidateMessages(file_.types, indexes))
+      names.emplace_back(each->name);
+    return names;
   }
   Checked<void> CheckAsNew() const override { return file_.options; }
   std::string SerializedText() const override { return security::EncodeBase64(file_.descriptor); }

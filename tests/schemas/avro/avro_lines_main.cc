@@ -38,6 +38,7 @@ class Responder {
     if (schema_ == nullptr) return Reject("", "the last schema was not valid");
     if (command == "reads") return Reads(arguments[0]);
     if (command == "decode") return Decode(FromHex(arguments[0]).value());
+    if (command == "tagged") return schema_->Decode(FromHex(arguments[0]).value(), {});
     if (command == "encode") return Encode(arguments[0]);
     CHECK_EQ(command, "repeat");
     CHECK_EQ(arguments.size(), 3u);
@@ -66,7 +67,7 @@ class Responder {
   }
 
   Checked<std::string> Decode(const std::string& payload) const {
-    Checked<std::string> json = schema_->Decode(payload, {});
+    Checked<std::string> json = schema_->Decode(payload, {}, JsonStyle::kUntagged);
     CHECK_EQ(schema_->Validate(payload, {}).has_value(), json.has_value());
     return json;
   }

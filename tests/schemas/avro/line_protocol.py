@@ -4,6 +4,7 @@
     parse REFERENCE... SCHEMA    its text, and from Weir its normalized text
     reads SCHEMA                 "yes" or "no": whether the last parsed schema reads this one
     decode HEX                   plain JSON
+    tagged HEX                   Weir only: the JSON that names ambiguous branches
     encode JSON                  a payload, and from Java one more whose blocks have sizes
     repeat METHOD COUNT HEX      Weir only: runs "validate" or "decode" that often
 

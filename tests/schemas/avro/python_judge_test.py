@@ -68,6 +68,11 @@ class Payloads(unittest.TestCase):
             text = self.ask("decode", payload.hex())
             self.assert_same(text, schema, payload)
             self.assert_same(text, schema, bytes.fromhex(self.ask("encode", text)))
+            again = bytes.fromhex(self.ask("encode", self.ask("tagged", payload.hex())))
+            self.assert_same(text, schema, again)
+            # JSON has only one NaN.
+            if "NaN" not in text:
+                self.assertEqual(again, payload)
         print(f"Both read {count} payloads of the other")
         self.assertGreater(count, 0.9 * SCHEMAS * VALUES_PER_SCHEMA)
 

@@ -51,7 +51,9 @@ std::string MapKeyText(const Field& key, Occurrences value) {
 class JsonDecoder {
  public:
   JsonDecoder(const TypeTable& table, JsonStyle style)
-      : table_(table), is_exact_(style != JsonStyle::kUntagged) {}
+      : table_(table),
+        is_named_(style != JsonStyle::kUntagged),
+        is_exact_(is_named_ && style != JsonStyle::kNamed) {}
 
   void WriteMessage(const MessageType& type, Occurrences parts, int depth);
   bool is_full() const { return out_.size() > kDecodedBytesMax; }
@@ -71,6 +73,7 @@ class JsonDecoder {
   void WriteComma();
 
   const TypeTable& table_;
+  const bool is_named_;
   const bool is_exact_;
   std::string out_;
 };
@@ -79,7 +82,7 @@ void JsonDecoder::WriteMessage(const MessageType& type, Occurrences parts, int d
   const MessageView view(type, parts);
   if (WriteWellKnown(type, view, depth)) return;
   out_ += '{';
-  if (is_exact_ && depth == 0 && &type != table_.top_level.all.front()) {
+  if (is_named_ && depth == 0 && &type != table_.top_level.all.front()) {
     out_ += R"("@type":)";
     WriteQuoted(type.name);
   }

@@ -2,11 +2,11 @@
 #include "common/schema/protobuf/payload/message_choice.h"
 
 #include <algorithm>
-#include <ranges>
+#include <utility>
 
 #include "common/schema/protobuf/payload/legible.h"
-#include "common/schema/protobuf/payload/message_view.h"
 #include "common/schema/protobuf/payload/validator.h"
+#include "common/schema/protobuf/payload/wire.h"
 
 namespace weir::schema::protobuf {
 namespace {
@@ -17,10 +17,21 @@ constexpr size_t kCandidatesMax = 16;
 void AddCandidates(const NestedMessages& scope, size_t index,
                    std::vector<const MessageType*>& found) {
   const auto& messages = scope.without_map_entries;
-  const size_t entries = scope.all.size() - messages.size();
-  for (size_t i = index - std::min(index, entries);
-       i <= index && i < messages.size() && found.size() <= kCandidatesMax; ++i)
+  for (size_t i = std::min(index + 1, messages.size());
+       i-- > 0 && found.size() <= kCandidatesMax;) {
+    if (std::cmp_less(messages[i]->indexes.back(), index)) break;
     found.push_back(messages[i]);
+  }
+}
+
+// An undeclared field rules nothing out, because a later version of the message may have it.
+bool Contradicts(const MessageType& type, std::string_view payload) {
+  if (!ValidateMessage(type, payload)) return true;
+  while (!payload.empty()) {
+    const uint32_t tag = TakeField(payload).tag;
+    if (type.Find(NumberOf(tag)) != nullptr && type.FindByTag(tag) == nullptr) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -40,25 +51,15 @@ Checked<const MessageType*> ChooseMessage(const TypeTable& table, MessageIndexes
                                           std::string_view payload) {
   std::vector<const MessageType*> found = CandidateMessages(table, indexes);
   if (found.empty()) return table.Resolve(indexes);
-  const auto drop_unless_all = [&](auto is_misfit) {
-    if (found.size() <= kCandidatesMax && !std::ranges::all_of(found, is_misfit))
-      std::erase_if(found, is_misfit);
-  };
-  if (found.size() > 1)
-    drop_unless_all([&](const MessageType* each) { return !ValidateMessage(*each, payload); });
-  if (found.size() == 1 ||
-      (found.size() <= kCandidatesMax && !ValidateMessage(*found.front(), payload)))
-    return found.front();
-  const Occurrence whole = Occurrence::OfBytes(payload);
-  drop_unless_all([&](const MessageType* each) {
-    return MessageView(*each, {&whole, 1}).unknown_number().has_value();
-  });
+  if (found.size() > 1 && found.size() <= kCandidatesMax)
+    std::erase_if(found, [&](const MessageType* each) { return Contradicts(*each, payload); });
+  if (found.empty()) return Reject("", "it fits none of the messages that its indexes can mean");
   if (found.size() == 1) return found.front();
-  return std::unexpected(
-      Problem{.reason = "it may be " + Legible(found[0]->name) + " or " + Legible(found[1]->name) +
-                        ", because clients count the map fields beside them differently",
-              .cure = "declare these messages at the top level of the file",
-              .is_undecidable = true});
+  return std::unexpected(Problem{
+      .reason = "it may be " + Legible(found.back()->name) + " or " + Legible(found.front()->name) +
+                ", because clients count the map fields beside them differently",
+      .cure = "declare these messages before the map fields",
+      .is_undecidable = true});
 }
 
 }  // namespace weir::schema::protobuf

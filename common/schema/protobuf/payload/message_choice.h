@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the message that a record's indexes name. Some clients count the hidden entries of map
-// fields among the nested messages and others do not, and a client's file may have them in other
-// places than the registry's. So the indexes can fit several messages. Pure.
+// fields among the nested messages and others do not. So the indexes can fit several messages.
+// Pure.
 #pragma once
 
 #include <string_view>

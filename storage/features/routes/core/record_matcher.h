@@ -13,7 +13,7 @@ bool NeedsDecoding(const pattern::RuleSet& rules, pattern::Version version);
 
 inline schema::JsonStyle JsonStyleOf(pattern::Version version) {
   return version == pattern::Version::kSchemas ? schema::JsonStyle::kUntagged
-                                               : schema::JsonStyle::kExact;
+                                               : schema::JsonStyle::kNamed;
 }
 
 class RecordMatcher {

@@ -24,6 +24,7 @@ struct Offer {
   const SubjectAccess& access;
   const std::string& subject;
   const v1::Schema& schema;
+  Deleted deleted = Deleted::kHidden;
 };
 
 Call<std::string> Admit(Registry* registry, const host::Caller& caller, const SubjectAccess& access,
@@ -52,9 +53,10 @@ Call<Candidate> PrepareOffer(Offer offer, State state, TextForm form,
                              std::optional<int32_t> version = {}) {
   if (auto may = co_await AuthorizeReferences(offer, state); !may)
     co_return std::unexpected(may.error());
-  auto prepare = [state, subject = offer.subject, schema = offer.schema, form,
-                  version](ParsedSchemas& parsed) mutable {
-    Outcome<Candidate> candidate = Prepare(state, parsed, subject, std::move(schema), form);
+  auto prepare = [state, subject = offer.subject, schema = offer.schema, deleted = offer.deleted,
+                  form, version](ParsedSchemas& parsed) mutable {
+    Outcome<Candidate> candidate =
+        Prepare(state, parsed, subject, std::move(schema), form, deleted);
     if (!candidate || form == TextForm::kVerbatim) return candidate;
     version ? SetVersionProperty(state, subject, *version, *candidate)
             : MatchVersionProperty(state, subject, *candidate);
@@ -180,11 +182,14 @@ Call<v1::RegisterSchemaResponse> Register(Offer offer, const v1::RegisterSchemaR
   co_return Reject(Code::kTimeout, "others keep changing " + Quoted(offer.subject) + ": try again");
 }
 
-Call<v1::LookUpSchemaResponse> LookUp(Offer offer, Deleted deleted) {
+Call<v1::LookUpSchemaResponse> LookUp(Offer offer, Deleted deleted, bool normalizes) {
   const State state = offer.registry->state();
+  offer.deleted = deleted;
+  normalizes |= EffectiveSettings(state, offer.subject).normalize();
   const auto latest = FindVersion(state, offer.subject, kLatest, deleted);
   if (!latest) co_return std::unexpected(latest.error());
-  const Outcome<Candidate> candidate = co_await PrepareOffer(offer, state, TextForm::kPrinted);
+  const Outcome<Candidate> candidate =
+      co_await PrepareOffer(offer, state, normalizes ? TextForm::kNormalized : TextForm::kPrinted);
   if (!candidate) co_return std::unexpected(candidate.error());
   const auto found =
       FindRegistered(state, offer.subject, candidate->stored, candidate->is_annotated, deleted);
@@ -252,7 +257,8 @@ Call<v1::LookUpSchemaResponse> LookUpSchema(Registry* registry, host::Caller cal
   if (!subject) co_return std::unexpected(subject.error());
   const Offer offer{registry, access, *subject, request.schema()};
   const Deleted deleted = request.include_deleted() ? Deleted::kIncluded : Deleted::kHidden;
-  auto response = co_await ConfirmingMisses(registry, [&] { return LookUp(offer, deleted); });
+  auto response = co_await ConfirmingMisses(
+      registry, [&] { return LookUp(offer, deleted, request.normalize()); });
   co_return co_await InForm(offer, request.serialized(), std::move(response));
 }
 

@@ -170,18 +170,15 @@ bool MayBeEquivalent(const Schema& offered, const Schema& stored) {
 }
 
 // Gives the candidate the spelling of a version that has the same schema.
-void AdoptEquivalent(const State& state, ParsedSchemas& parsed, const std::string& subject,
-                     Candidate& candidate) {
+void AdoptEquivalent(const State& state, ParsedSchemas& parsed,
+                     const std::vector<FoundVersion>& versions, Candidate& candidate) {
   constexpr int kComparedMax = 100;
   Schema& offered = *candidate.stored.mutable_schema();
-  const std::vector<FoundVersion> versions = VersionsOf(state, subject, Deleted::kHidden);
-  std::string text;
   for (const FoundVersion& each : versions | std::views::reverse | std::views::take(kComparedMax)) {
     const node::v1::StoredSchema& stored = StoredAt(state, each.schema_key());
     if (!MayBeEquivalent(offered, stored.schema())) continue;
-    if (text.empty()) text = (*candidate.parsed)->EquivalenceText();
     const auto earlier = parsed.Get(state, each.schema_key());
-    if (!earlier || (*earlier)->EquivalenceText() != text) continue;
+    if (!earlier || !(*earlier)->StandsFor(**candidate.parsed)) continue;
     offered.set_text(stored.schema().text());
     *offered.mutable_references() = stored.schema().references();
     candidate.stored.set_fingerprint(stored.fingerprint());
@@ -223,7 +220,7 @@ std::string WithoutPrefix(const std::string& name) { return name.substr(name.fin
 }  // namespace
 
 Outcome<Candidate> Prepare(const State& state, ParsedSchemas& parsed, const std::string& subject,
-                           Schema schema, TextForm form) {
+                           Schema schema, TextForm form, Deleted deleted) {
   const bool is_import = form == TextForm::kVerbatim;
   const bool is_annotated = !schema.metadata().empty() || !schema.rule_set().empty();
   const auto latest = FindVersion(state, subject, kLatest, Deleted::kHidden);
@@ -250,7 +247,9 @@ Outcome<Candidate> Prepare(const State& state, ParsedSchemas& parsed, const std:
       FindRegistered(state, subject, candidate->stored, /*is_annotated=*/false, Deleted::kIncluded))
     return candidate;
   if (!candidate->parsed) return Invalid(candidate->parsed.error());
-  AdoptEquivalent(state, parsed, subject, *candidate);
+  // Only a client that normalizes is prepared for other indexes of its nested messages.
+  if (form == TextForm::kNormalized || (*candidate->parsed)->format() == schema::Format::kAvro)
+    AdoptEquivalent(state, parsed, VersionsOf(state, subject, deleted), *candidate);
   return candidate;
 }
 

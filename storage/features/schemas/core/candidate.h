@@ -29,7 +29,8 @@ struct Candidate {
 
 // It adds the annotations that the subject's latest version and its settings give a new one.
 Outcome<Candidate> Prepare(const State& state, ParsedSchemas& parsed, const std::string& subject,
-                           admin::v1::Schema schema, TextForm form);
+                           admin::v1::Schema schema, TextForm form,
+                           Deleted deleted = Deleted::kHidden);
 
 // What a schema must satisfy unless it is imported, or the subject has it already. It may keep a
 // flaw of the subject's latest version.

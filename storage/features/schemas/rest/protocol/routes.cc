@@ -47,6 +47,7 @@ Operation PostSubject(Arguments& in) {
   Lookup operation;
   operation.request.set_subject(in.Subject());
   operation.request.mutable_schema()->Swap(in.SchemaBody().mutable_schema());
+  operation.request.set_normalize(in.Flag("normalize"));
   operation.request.set_include_deleted(in.Flag("deleted"));
   operation.request.set_serialized(in.IsSerialized());
   return operation;

@@ -57,6 +57,12 @@ std::expected<std::string, Resolution> RecordNameOf(const SchemaClaim& claim, co
     resolution.lacks_indexes = true;
     return std::unexpected(std::move(resolution));
   }
+  const bool has_topic = sources.rules.Of(claim.part).strategy == NameStrategy::kTopicRecord;
+  for (const std::string& each :
+       (*parsed)->PossibleNames(claim.indexes.value_or(std::vector<int32_t>()))) {
+    if (IsUnder(sources.state, key, has_topic ? sources.rules.topic + "-" + each : each))
+      return each;
+  }
   std::string name = (*parsed)->RecordName(is_protobuf ? schema::MessageIndexes(*claim.indexes)
                                                        : schema::MessageIndexes());
   if (!name.empty()) return name;
