@@ -109,6 +109,9 @@ TEST(JsonValidation, AppliesLookaroundBackreferencesAndHighCounts) {
       {R"(^[a-z]{1,63}(\.[a-z]{1,63}){0,20}$)", "a.b", "a..b"},
       {R"(^(?!\s*$).+)", "a", "  "},
       {"(?<=a)b", "ab", "b"},
+      {R"(^(?!.*(.)\1{3}))", Repeated("ab", 2000), "aaaa"},
+      {R"(^\P{Script=Han}+$)", "あ、", "漢"},
+      {R"(^[^\W\p{Lu}]$)", "a", "€"},
       {R"(^(?<first>.)(.)\2\k<first>$)", "abba", "abab"},
       {"^(a+)+$|c$", Repeated("a", 99) + "c", Repeated("a", 99) + "b"},
       {"^(a|b)*$", Repeated("ab", 200'000), Repeated("ab", 200'000) + "c"}};
@@ -129,6 +132,8 @@ TEST(JsonValidation, IsUndecidableOnlyIfItNeedsAnUnsupportedPattern) {
     const Checked<void> valid = schema->Validate("\"a\"", {});
     EXPECT_TRUE(!valid && valid.error().is_undecidable) << pattern;
   }
+  EXPECT_THAT(Validated("{'items':{'type':'string','pattern':'(?>a)'}}", "['a',1]"),
+              StartsWith("$[1]: expected string"));
   const SchemaPtr names = Parsed("{'patternProperties':{'(?>a)':{}}}");
   EXPECT_EQ(Validated(names, "{}"), "ok");
   EXPECT_THAT(Validated(names, "{'a':1}"), StartsWith("LIMIT $.a: the pattern"));

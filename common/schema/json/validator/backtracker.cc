@@ -11,7 +11,7 @@
 namespace weir::schema::json {
 namespace {
 
-constexpr uint32_t kBacktrackingKibMax = 4 << 10;
+constexpr uint32_t kBacktrackingKibMax = 16 << 10;
 constexpr int64_t kShortSearchSteps = 500;
 
 template <class T>
@@ -29,7 +29,11 @@ struct StepMeter {
     auto& meter = *static_cast<StepMeter*>(self);
     const size_t scanned = at->current_position - std::min(meter.position, at->current_position);
     meter.position = at->current_position;
-    return meter.budget.SpendOnBytes(scanned + meter.reach) ? 0 : PCRE2_ERROR_CALLOUT;
+    // A backreference compares a whole group, which takes far less time than a scan.
+    size_t compared = 0;
+    for (size_t i = 2; i < 2 * size_t{at->capture_top}; i += 2)
+      compared += 1 + ((at->offset_vector[i + 1] - at->offset_vector[i]) / 16);
+    return meter.budget.SpendOnBytes(scanned + meter.reach + compared) ? 0 : PCRE2_ERROR_CALLOUT;
   }
 
   StepBudget& budget;
@@ -51,7 +55,7 @@ std::expected<Backtracker, std::string> Backtracker::Compile(const TranslatedPat
   made.code_ = Owned(pcre2_compile(CodeUnits(pattern.expression), pattern.expression.size(),
                                    options, &error, &offset, settings.get()),
                      pcre2_code_free);
-  made.reach_ = pattern.has_backreferences ? SIZE_MAX : pattern.repetitions_min;
+  made.reach_ = pattern.repetitions_min;
   if (made.code_) return made;
   std::array<PCRE2_UCHAR, 256> message{};
   pcre2_get_error_message(error, message.data(), message.size());

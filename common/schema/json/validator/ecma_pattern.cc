@@ -161,6 +161,9 @@ class PatternTranslator {
     if (letter == 's' || letter == 'S') {
       const std::string ranges(letter == 's' ? kSpaceRanges : kNonSpaceRanges);
       Emit(is_in_class ? ranges : "[" + ranges + "]");
+    } else if (is_in_class && (letter == 'W' || letter == 'D')) {
+      // Beside a property in a negated class, PCRE2 10.42 gets these two wrong.
+      Emit(letter == 'W' ? R"(\x00-/:-@\[-\^`{-\x{10FFFF})" : R"(\x00-/:-\x{10FFFF})");
     } else if (letter == 'p' || letter == 'P') {
       TranslateProperty(letter);
     } else if (letter == 'u') {
@@ -195,12 +198,14 @@ class PatternTranslator {
     Emit(std::string{'\\', letter});
     if (!Take("{")) return;
     std::string_view name = TakeUntil('}');
-    for (const std::string_view prefix : {"General_Category=", "gc=", "Script=", "sc="}) {
+    for (const std::string_view prefix : {"General_Category=", "gc="}) {
       if (name.starts_with(prefix)) name.remove_prefix(prefix.size());
     }
     for (const auto& [long_name, short_name] : kCategories) {
       if (name == long_name) name = short_name;
     }
+    // Only PCRE2 knows a property with a value, such as Script=Han.
+    result_.needs_backtracking |= name.contains('=');
     Emit("{" + std::string(name) + "}");
   }
 

@@ -46,7 +46,7 @@ Validator::Validator(StepBudget& budget, std::pmr::memory_resource& scratch, Spe
 std::optional<Violation> Validator::Validate(const Node& schema, const Value& value) && {
   const bool is_valid = Evaluate(schema, value);
   if (budget_.is_exhausted()) Stop(Rule::kStepLimit, schema, value);
-  if (is_valid && !is_stopped_) return std::nullopt;
+  if (is_valid && !is_stopped_) return skipped_;
   return violation_;
 }
 
@@ -72,6 +72,13 @@ bool Validator::Evaluate(const Node& node, const Value& value, Marks outer) {
   if (enters_scope) dynamic_scope_.pop_back();
   if (marks != kNoMarks) CloseMarks(marks, is_valid ? outer : kNoMarks);
   return is_valid;
+}
+
+bool Validator::EvaluateCondition(const Node& node, const Value& value, Marks outer) {
+  ++conditions_;
+  const bool holds = Evaluate(node, value, outer);
+  --conditions_;
+  return holds;
 }
 
 bool Validator::CheckType(const Node& node, const Value& value) {
@@ -116,6 +123,11 @@ bool Validator::CheckString(const Node& node, const Value& value) {
     const size_t length = CodePointCount(value.text());
     if (!CheckCount(Rule::kLength, node, value, node.length, length)) return false;
   }
+  if (node.pattern != nullptr && !node.pattern->obstacle().empty() && conditions_ == 0) {
+    skipped_ = {
+        .rule = Rule::kUnsupportedPattern, .node = &node, .value = &value, .pattern = node.pattern};
+    return true;
+  }
   return node.pattern == nullptr || Matches(*node.pattern, value.text(), node, value) ||
          Fail(Rule::kPattern, node, value);
 }
@@ -146,7 +158,7 @@ bool Validator::CheckContains(const Node& node, const Value& array, Marks marks)
   size_t count = 0;
   for (size_t index = 0; index < array.size && !is_stopped_; ++index) {
     if (!needs_all && count >= node.contains_count.min) break;
-    if (!Evaluate(*node.contains, array.children()[index])) continue;
+    if (!EvaluateCondition(*node.contains, array.children()[index])) continue;
     ++count;
     Mark(marks, index);
   }
@@ -229,6 +241,7 @@ bool Validator::CheckUndeclared(const Node& schema, const Value& member) {
 bool Validator::CheckName(const Node& node, const Value& member) {
   const Value name = Value::String(member.name);
   const bool is_valid = Evaluate(*node.property_names, name);
+  if (skipped_ && skipped_->value == &name) skipped_->value = &member;
   if (violation_.value == &name) violation_.value = &member;
   return is_valid || Fail(Rule::kPropertyName, node, member);
 }
@@ -240,11 +253,12 @@ bool Validator::CheckApplicators(const Node& node, const Value& value, Marks mar
   if (node.dynamic_ref != nullptr && !Evaluate(DynamicTarget(node), value, marks)) return false;
   if (!node.any_of.empty() && !CheckUnion(node, node.any_of, value, marks)) return false;
   if (!node.one_of.empty() && !CheckUnion(node, node.one_of, value, marks)) return false;
-  if (node.negated != nullptr && Evaluate(*node.negated, value)) {
+  if (node.negated != nullptr && EvaluateCondition(*node.negated, value)) {
     return Fail(Rule::kNot, node, value);
   }
   if (node.condition == nullptr) return true;
-  const Node* consequence = Evaluate(*node.condition, value, marks) ? node.then : node.otherwise;
+  const Node* consequence =
+      EvaluateCondition(*node.condition, value, marks) ? node.then : node.otherwise;
   return consequence == nullptr || Evaluate(*consequence, value, marks);
 }
 
@@ -256,7 +270,8 @@ bool Validator::CheckUnion(const Node& node, const Nodes& alternatives, const Va
   size_t candidates = 0;
   Violation of_candidate;
   for (const Node* alternative : alternatives) {
-    if (Evaluate(*alternative, value, marks)) {
+    if (is_one_of ? EvaluateCondition(*alternative, value, marks)
+                  : Evaluate(*alternative, value, marks)) {
       if (is_one_of && has_match) return Fail(Rule::kSeveralAlternatives, node, value);
       if (!is_one_of && marks == kNoMarks) return true;
       has_match = true;

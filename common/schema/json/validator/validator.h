@@ -37,6 +37,7 @@ class Validator {
   static constexpr Marks kNoMarks = SIZE_MAX;
 
   bool Evaluate(const Node& node, const Value& value, Marks outer = kNoMarks);
+  bool EvaluateCondition(const Node& node, const Value& value, Marks outer = kNoMarks);
   bool CheckType(const Node& node, const Value& value);
   bool CheckConstants(const Node& node, const Value& value);
   bool CheckNumber(const Node& node, const Value& value);
@@ -75,6 +76,10 @@ class Validator {
   std::pmr::vector<const DynamicAnchors*> dynamic_scope_;
   std::pmr::vector<HashedValue> hashed_items_;
   Violation violation_;
+  // How many enclosing keywords could fail because a subschema passes.
+  int conditions_ = 0;
+  // A pattern that cannot be applied, and has counted as a match.
+  std::optional<Violation> skipped_;
   int depth_ = 0;
   bool is_stopped_ = false;
 };

@@ -73,6 +73,9 @@ std::string ReasonOf(const Violation& violation) {
     case kNot:
       return Subject(value) + " matches the schema under \"not\"";
     case kStepLimit:
+      if (violation.pattern != nullptr)
+        return "the pattern " + Shown(violation.pattern->source()) +
+               " takes too many steps or too much memory for this text";
       return "validating a payload may take at most " + std::to_string(kPayloadStepsBase) +
              " steps, and " + std::to_string(kPayloadStepsPerByte) + " more for each byte";
     case kDepthLimit:
@@ -91,7 +94,7 @@ Problem Describe(const Violation& violation, const Value& root) {
   using enum Violation::Rule;
   return {.path = PathTo(root, *violation.value),
           .reason = ReasonOf(violation),
-          .cure = violation.rule == kUnsupportedPattern ? "rewrite the pattern" : "",
+          .cure = violation.pattern != nullptr ? "rewrite the pattern" : "",
           .is_over_limit = violation.is_undecided(),
           .is_undecidable = violation.rule == kUnsupportedPattern};
 }
