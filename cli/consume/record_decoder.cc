@@ -35,6 +35,10 @@ std::optional<schema::SchemaId> RecordDecoder::Lacking(const client::ReadRecord&
 host::Task<void> RecordDecoder::Fetch(schema::SchemaId id) {
   client::Outcome<FetchedSchema> fetched = co_await fetcher_.ById(id, subject_);
   if (fetched) {
+    if (fetched->is_ambiguous)
+      Complain("warning: several contexts have the id " + std::to_string(fetched->id) +
+               ", and the default one is assumed; set confluent.schema.validation.context.name on "
+               "the topic");
     schemas_[id] = *std::move(fetched);
     co_return;
   }

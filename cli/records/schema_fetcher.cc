@@ -32,6 +32,7 @@ std::string_view ContextPrefixOf(std::string_view subject) {
 
 SchemaFetcher::Fetch SchemaFetcher::ById(schema::SchemaId id, std::string subject) {
   schemas::GetSchemaRequest request;
+  request.set_strict_context(true);
   request.set_subject(std::move(subject));
   if (const Uuid* guid = std::get_if<Uuid>(&id)) {
     request.set_guid(schema::GuidText(*guid));
@@ -42,7 +43,9 @@ SchemaFetcher::Fetch SchemaFetcher::ById(schema::SchemaId id, std::string subjec
       co_await Ask<schemas::GetSchemaResponse>(cluster_, "Schemas/GetSchema", request);
   if (!found) co_return std::unexpected(found.error());
   const std::string context = found->context() == "." ? "" : ":" + found->context() + ":";
-  co_return co_await Parse(found->id(), found->schema(), context, 0);
+  auto parsed = co_await Parse(found->id(), found->schema(), context, 0);
+  if (parsed) parsed->is_ambiguous = found->is_ambiguous();
+  co_return parsed;
 }
 
 SchemaFetcher::Fetch SchemaFetcher::ByVersion(const std::string& topic, std::string subject,

@@ -18,6 +18,8 @@ namespace weir::cli {
 struct FetchedSchema {
   int32_t id = 0;
   schema::SchemaPtr schema;
+  // As GetSchemaResponse.is_ambiguous.
+  bool is_ambiguous = false;
 };
 
 class SchemaFetcher {

@@ -29,6 +29,7 @@ admin::v1::DecodedField DecodedField::ToMessage(size_t bytes_max) const {
   message.set_json(std::string(WholeCharacters(json, bytes_max)));
   message.set_json_size(static_cast<int32_t>(json.size()));
   message.set_error(error);
+  message.set_is_ambiguous(is_ambiguous);
   return message;
 }
 

@@ -34,6 +34,7 @@ struct DecodedField {
   std::string_view type = {};
   std::string json = {};
   std::string error = {};
+  bool is_ambiguous = false;
 
   bool is_decoded() const { return status == Status::kDecoded; }
   // What it counts against a budget. One over a limit may have come as far as the largest JSON.

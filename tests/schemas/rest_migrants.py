@@ -110,6 +110,17 @@ class Migrants(unittest.TestCase):
         self.assertIn("in the topic's context", self.send("placed", 904, b"\x0e"))
         self.cluster.run("weir", "produce", "placed", "--value-schema", given='{"cents": 1}')
 
+    def test_no_context_is_guessed_in_silence(self):
+        self.import_one("clicks", 905, body(record("Click", "views")))
+        self.import_one(":.old:refunds", 905, body(record("Refund", "cents")))
+        self.import_one(":.team:teams-value", 906, body("int"))
+        self.cluster.weir("topic", "create", "copies", "teams", "-p", "1")
+        self.assertIn("several contexts", self.send("copies", 905, b"\x0e"))
+        self.assertNotIn("views", self.send("teams", 905, b"\x0e"))
+        self.create("named", "confluent.schema.validation.context.name=.")
+        line = "echo {} | weir produce named --value-schema :.old:refunds 2>&1 || true"
+        self.assertIn("choose a subject there", self.cluster.run("sh", "-c", line))
+
     def test_all_contexts_inherit_from_the_global_one(self):
         self.registry.call("PUT /config/:.__GLOBAL:", {"compatibility": "NONE"})
         self.addCleanup(self.registry.call, "DELETE /config/:.__GLOBAL:")

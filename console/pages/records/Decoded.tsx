@@ -12,8 +12,9 @@ import type { Part } from "./payload";
 import { InlinePayload } from "./PayloadView";
 
 // As in "Avro, id 7".
-function labelOf({ type, schema_id }: DecodedField): string {
-  return `${type ? formatName(type) : "Schema"}, id ${schema_id}`;
+function labelOf({ type, schema_id, is_ambiguous }: DecodedField): string {
+  const doubt = is_ambiguous ? " (default context assumed)" : "";
+  return `${type ? formatName(type) : "Schema"}, id ${schema_id}${doubt}`;
 }
 
 // A key or a value in a row of a list.

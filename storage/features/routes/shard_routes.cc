@@ -185,6 +185,14 @@ std::optional<Obstacle> ShardRoutes::WhyBlocked(const metadata::Route& route,
     if (!image().topic_ids.Contains(name)) return missing("target", name);
   }
   if (entry.compile_error) return obstacle(*entry.compile_error, "Upgrade the node");
+  const std::string& context = entry.status.schema_context;
+  for (const std::string& target : entry.target_names) {
+    const std::string other = metadata::SchemaContextOf(image(), target);
+    if (context.empty() || context == (other.empty() ? ":.:" : other)) continue;
+    return obstacle("the source's schema ids are of the context " + context +
+                        ", and would mean other schemas in " + target,
+                    "Give " + target + " the source's " + metadata::kSchemaContextKey);
+  }
   const std::string set_owner = "weir route set-owner " + route.name;
   if (IsDeleted(route.owner, image())) {
     return obstacle("its owner " + route.owner.principal + " was deleted",

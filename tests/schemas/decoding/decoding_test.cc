@@ -346,6 +346,8 @@ TEST_F(Decoding, ARouteUsesANewContextForTheRecordsAfterTheChange) {
   ASSERT_TRUE(changes_.AwaitNodes());
   Send("orders", {Order(id, "Lima", 40)});
   Ask(v1::Routes::kResumeRoute, "name: 'routes/large'");
+  AwaitRoute([](const v1::Route& route) { return route.stuck_reason().contains("other schemas"); });
+  Configure("cluster", {{"confluent.schema.validation.context.name", ".shop"}});
   AwaitRouted(3);
   EXPECT_THAT(Consume("large"), ElementsAre(Order(id, "Lima", 40)));
 }

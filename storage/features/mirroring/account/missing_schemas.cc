@@ -72,6 +72,7 @@ struct SchemaSearch {
     for (const auto& [id, bounds] : *all) co_await ReadTail(id, bounds, &tail);
     for (const auto& [part, id] : tail.ids) {
       admin::v1::GetSchemaRequest request;
+      request.set_strict_context(true);
       request.set_subject(schema::DefaultSubjectOf(name, part));
       const Uuid* guid = std::get_if<Uuid>(&id);
       guid != nullptr ? request.set_guid(schema::GuidText(*guid))

@@ -61,14 +61,29 @@ Call<Response> Delivered(Registry* registry, const host::Caller& caller,
   co_return response;
 }
 
+void ChooseContext(const Registry* registry, v1::GetSchemaRequest& request) {
+  if (const auto topic = TopicOf(request.subject())) {
+    const std::string subject = InContextOfTopic(*registry, std::string(*topic), request.subject());
+    request.set_subject(PartsOf(subject).is_qualified ? subject
+                                                      : Unaliased(registry->state(), subject));
+  }
+}
+
 // The arguments of these two outlive their tasks.
 Call<v1::GetSchemaResponse> ReadSchema(const Registry& registry, const SubjectAccess& access,
                                        const v1::GetSchemaRequest& request) {
   const Outcome<SchemaKey> key = FindSchema(registry.state(), request);
   if (!key) co_return std::unexpected(key.error());
+  const ContextDoubt doubt = request.guid().empty()
+                                 ? DoubtAbout(registry.state(), *key, request.subject())
+                                 : ContextDoubt::kNone;
+  if (doubt == ContextDoubt::kElsewhere && request.strict_context())
+    co_return Missing(Code::kSchemaNotFound,
+                      "Schema " + std::to_string(key->id) + " not found in the subject's context.");
   const node::v1::StoredSchema& stored = StoredAt(registry.state(), *key);
   v1::GetSchemaResponse response;
   response.set_id(key->id);
+  response.set_is_ambiguous(doubt != ContextDoubt::kNone);
   response.set_guid(schema::GuidText(Digest::Of(stored.guid()).bits));
   response.set_context(key->context.empty() ? "." : key->context);
   *response.mutable_schema() = stored.schema();
@@ -100,6 +115,7 @@ Call<v1::GetSchemaVersionResponse> ReadVersion(State state, const SubjectAccess&
 // Authorizes the subject that the request names, and puts it into its canonical spelling.
 Call<void> ResolveListed(Registry* registry, const SubjectAccess& access, Operation operation,
                          v1::ListSchemaVersionsRequest* request) {
+  if (request->has_schema()) ChooseContext(registry, *request->mutable_schema());
   if (!request->has_subject() && !request->has_referencing()) {
     co_return co_await registry->Refresh();
   }
@@ -116,11 +132,7 @@ Call<void> ResolveListed(Registry* registry, const SubjectAccess& access, Operat
 Call<v1::GetSchemaResponse> GetSchema(Registry* registry, host::Caller caller,
                                       v1::GetSchemaRequest request) {
   const SubjectAccess access(*registry, caller, v1::Schemas::kGetSchema.name);
-  if (const auto topic = TopicOf(request.subject())) {
-    const std::string subject = InContextOfTopic(*registry, std::string(*topic), request.subject());
-    request.set_subject(PartsOf(subject).is_qualified ? subject
-                                                      : Unaliased(registry->state(), subject));
-  }
+  ChooseContext(registry, request);
   // A schema never changes, so a hit needs no refresh.
   auto response =
       co_await ConfirmingMisses(registry, [&] { return ReadSchema(*registry, access, request); });
@@ -136,8 +148,8 @@ Call<v1::GetSchemaResponse> GetSchema(Registry* registry, host::Caller caller,
 Call<v1::GetSchemaVersionResponse> GetSchemaVersion(Registry* registry, host::Caller caller,
                                                     v1::GetSchemaVersionRequest request) {
   const SubjectAccess access(*registry, caller, v1::Schemas::kGetSchemaVersion.name);
-  const Outcome<std::string> subject = co_await ResolveSubject(
-      registry, InContextOfTopic(*registry, request.topic(), request.subject()));
+  const Outcome<std::string> subject =
+      co_await ResolveSubjectFor(registry, request.topic(), request.subject());
   if (!subject) co_return std::unexpected(subject.error());
   auto response = co_await ConfirmingMisses(
       registry, [&] { return ReadVersion(registry->state(), access, *subject, request); });

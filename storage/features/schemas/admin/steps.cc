@@ -24,6 +24,17 @@ std::string InContextOfTopic(const Registry& registry, const std::string& topic,
   return metadata::SchemaContextOf(registry.core().image(), topic) + subject;
 }
 
+Call<std::string> ResolveSubjectFor(Registry* registry, std::string topic, std::string subject) {
+  subject = InContextOfTopic(*registry, topic, subject);
+  const Outcome<std::string> resolved = co_await ResolveSubject(registry, subject);
+  const std::string own = InContextOfTopic(*registry, topic, "");
+  if (!resolved || own.empty() || PartsOf(own).context == PartsOf(*resolved).context)
+    co_return resolved;
+  co_return Reject(Code::kInvalidSubject,
+                   "the records of " + Quoted(topic) + " carry the ids of the context " +
+                       Quoted(own) + ": choose a subject there, unlike " + Quoted(*resolved));
+}
+
 Call<void> Charge(Registry* registry, const host::Caller& caller, security::QuotaType type,
                   size_t bytes) {
   const storage::InternalClient client = registry->core().client.As({caller});

@@ -30,6 +30,9 @@ Call<std::string> ResolveSubject(Registry* registry, std::string_view subject);
 std::string InContextOfTopic(const Registry& registry, const std::string& topic,
                              const std::string& subject);
 
+// As ResolveSubject, to write a record. An id of another context than the topic's would be misread.
+Call<std::string> ResolveSubjectFor(Registry* registry, std::string topic, std::string subject);
+
 // Waits until the caller is within its quota of that type, and then charges `bytes` to it.
 Call<void> Charge(Registry* registry, const host::Caller& caller, security::QuotaType type,
                   size_t bytes);

@@ -21,8 +21,7 @@ Call<FoundVersion> FindChosenVersion(Registry* registry, const storage::JsonToEn
   const std::string named = field->schema.subject().empty()
                                 ? schema::DefaultSubjectOf(field->topic, field->part)
                                 : field->schema.subject();
-  const Outcome<std::string> subject =
-      co_await ResolveSubject(registry, InContextOfTopic(*registry, field->topic, named));
+  const Outcome<std::string> subject = co_await ResolveSubjectFor(registry, field->topic, named);
   if (!subject) co_return std::unexpected(subject.error());
   const SubjectAccess access(*registry, field->caller, admin::v1::Records::kProduceRecord.name);
   const Outcome<void> allowed = access.Authorize(security::Operation::kRead, *subject);

@@ -65,7 +65,11 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
   }
   const std::string_view type = schema::NameOf(by->format());
   auto json = JsonOf(frame, *by, style_);
-  if (json) return DecodedField{.schema_id = id, .type = type, .json = *std::move(json)};
+  if (json)
+    return DecodedField{.schema_id = id,
+                        .type = type,
+                        .json = *std::move(json),
+                        .is_ambiguous = found->is_ambiguous};
   return DecodedField{.status = json.error().is_over_limit    ? kOverLimit
                                 : json.error().is_undecidable ? kUndecidable
                                                               : kInvalid,
@@ -77,13 +81,22 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
 const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, schema::Part part) {
   if (const auto known = found_.find({part, id}); known != found_.end()) return &known->second;
   const std::string& subject = subjects_[std::to_underlying(part)];
-  const std::optional<SchemaKey> key = FindSchema(state_, id, subject, until_ms_);
+  const bool is_strict =
+      style_ != schema::JsonStyle::kUntagged && std::holds_alternative<int32_t>(id);
+  const auto find = [&](int64_t until_ms) {
+    std::optional<SchemaKey> key = FindSchema(state_, id, subject, until_ms);
+    if (key && is_strict && DoubtAbout(state_, *key, subject, until_ms) == ContextDoubt::kElsewhere)
+      key.reset();
+    return key;
+  };
+  const std::optional<SchemaKey> key = find(until_ms_);
   if (!key) return nullptr;
   named_.insert(*key);
   if (found_.size() == kFoundSchemasMax) found_.clear();
   Found& found = found_[{part, id}];
   found.id = key->id;
-  found.is_outdated = key != FindSchema(state_, id, subject);
+  found.is_ambiguous = is_strict && DoubtAbout(state_, *key, subject) != ContextDoubt::kNone;
+  found.is_outdated = key != find(INT64_MAX);
   if (!denied_.contains(*key)) found.schema = parsed_.Get(state_, *key);
   return &found;
 }

@@ -39,6 +39,7 @@ class SnapshotDecoder final : public schema::FieldDecoder {
   struct Found {
     int32_t id = 0;
     bool is_outdated = false;
+    bool is_ambiguous = false;
     // Null if it is denied.
     schema::Checked<schema::SchemaPtr> schema;
   };

@@ -26,6 +26,17 @@ bool WasUnder(const State& state, const SchemaKey& key, std::string_view name, i
   return was;
 }
 
+bool BelongsTo(const State& state, const SchemaKey& key, std::string_view name, int64_t until_ms) {
+  return WasUnder(state, key, name, until_ms) ||
+         WasUnder(state, key, std::string(name).append(kReplacedSuffix), until_ms);
+}
+
+bool HadSubject(const State& state, const std::string& subject, int64_t until_ms) {
+  const auto first = state.versions.LowerBound({subject, 0});
+  return first != state.versions.end() && first->first.subject == subject &&
+         first->second.created_at_ms <= until_ms;
+}
+
 std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid, std::string_view name,
                                     int64_t until_ms) {
   std::vector<SchemaKey> keys = Linked(state.by_guid, Digest{guid});
@@ -78,10 +89,26 @@ std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& 
   if (has_contexts && !parts.is_qualified && !parts.name.empty()) {
     for (const auto& [context, next_id] : state.next_ids) {
       const SchemaKey key{context, named.id};
-      if (WasUnder(state, key, parts.name, until_ms)) return key;
+      if (BelongsTo(state, key, parts.name, until_ms)) return key;
     }
   }
   return WasUnder(state, named, "", until_ms) ? std::optional(named) : std::nullopt;
+}
+
+ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject,
+                        int64_t until_ms) {
+  ContextDoubt doubt = ContextDoubt::kNone;
+  if (state.next_ids.size() < 2 || subject.empty() || PartsOf(subject).is_qualified ||
+      BelongsTo(state, key, subject, until_ms))
+    return doubt;
+  const bool is_here = HadSubject(state, std::string(subject), until_ms);
+  for (const auto& [context, next_id] : state.next_ids) {
+    if (context.empty()) continue;
+    if (!is_here && HadSubject(state, Canonical(subject, context), until_ms))
+      return ContextDoubt::kElsewhere;
+    if (state.schemas.Contains({context, key.id})) doubt = ContextDoubt::kAmbiguous;
+  }
+  return doubt;
 }
 
 bool IsUnder(const State& state, const SchemaKey& key, std::string_view subject_name) {

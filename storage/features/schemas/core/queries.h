@@ -38,6 +38,16 @@ std::unexpected<Rejection> SubjectNotFound(std::string_view subject);
 // in any spelling. Versions from after `until_ms` do not count.
 std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& id,
                                     std::string_view subject, int64_t until_ms = INT64_MAX);
+// How far the result of FindSchema for an id can be trusted to decode a record of that subject.
+enum class ContextDoubt : uint8_t {
+  kNone,
+  // Nothing says that the default context is meant, and another one has the id too.
+  kAmbiguous,
+  // The subject exists only in other contexts, which lack the id.
+  kElsewhere,
+};
+ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject,
+                        int64_t until_ms = INT64_MAX);
 // Whether a version of that subject has the schema, in the schema's context. A soft-deleted version
 // counts, as it does for a read by id.
 bool IsUnder(const State& state, const SchemaKey& key, std::string_view subject_name);
