@@ -24,7 +24,6 @@ constexpr size_t kTailIdsMax = 50;
 
 struct TailIds {
   std::set<std::pair<schema::Part, schema::SchemaId>> ids;
-  WallTime oldest{INT64_MAX};
   bool is_whole = true;
 };
 
@@ -43,7 +42,6 @@ TailIds WithIdsOf(const Bytes& batches, TailIds tail) {
   records::BatchRun run(batches);
   while (const auto batch = run.Next().value_or(std::nullopt)) {
     if (batch->header.is_control()) continue;
-    tail.oldest = std::min(tail.oldest, batch->header.max_timestamp);
     const auto contents = records::Contents::Of(batch->header, batch->bytes);
     tail.is_whole &= contents.has_value();
     if (!contents) continue;
@@ -89,30 +87,25 @@ struct SchemaSearch {
 
   host::Task<void> ReadTail(PartitionId id, LogBounds bounds, TailIds* tail) const {
     LocalLogReader log(*core, id);
-    tail->oldest = TailIds().oldest;
-    for (Offset end = bounds.high_watermark; end > bounds.start && tail->oldest >= synced_at;) {
-      const Offset start(std::max(bounds.start.value(), end.value() - kTailOffsets));
-      for (Offset next = start; next < end;) {
-        Answer<LogSlice> slice;
-        if (!is_over) slice = co_await log.Read(next, kTailSliceBytes);
-        if (!slice || slice->next <= next) {
-          tail->is_whole = false;
-          co_return;
-        }
-        next = slice->next;
-        auto scan = [batches = slice->batches, before = *tail] {
-          return WithIdsOf(batches, before);
-        };
-        *tail = co_await host::Computed(core->host.work, std::move(scan));
+    const Offset start(
+        std::max(bounds.start.value(), bounds.high_watermark.value() - kTailOffsets));
+    tail->is_whole &= start == bounds.start;
+    for (Offset next = start; next < bounds.high_watermark;) {
+      Answer<LogSlice> slice;
+      if (!is_over) slice = co_await log.Read(next, kTailSliceBytes);
+      if (!slice || slice->next <= next) {
+        tail->is_whole = false;
+        co_return;
       }
-      end = start;
+      next = slice->next;
+      auto scan = [batches = slice->batches, before = *tail] { return WithIdsOf(batches, before); };
+      *tail = co_await host::Computed(core->host.work, std::move(scan));
     }
   }
 
   const storage::ShardCore* core;
   std::string mirror;
   std::map<std::string, TopicId> unsearched;
-  WallTime synced_at;
   Account account = {};
   bool is_over = false;
 };
@@ -120,9 +113,9 @@ struct SchemaSearch {
 }  // namespace
 
 host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, std::string mirror,
-                                       std::map<std::string, TopicId> topics, WallTime synced_at) {
-  const auto search = std::make_shared<SchemaSearch>(
-      SchemaSearch{core, std::move(mirror), std::move(topics), synced_at});
+                                       std::map<std::string, TopicId> topics) {
+  const auto search =
+      std::make_shared<SchemaSearch>(SchemaSearch{core, std::move(mirror), std::move(topics)});
   const Instant deadline = core->host.clock.Now() + kSchemaSearchTime;
   host::Spawn(SchemaSearch::Run(search));
   while (!search->is_over && core->host.clock.Now() < deadline)
@@ -133,7 +126,7 @@ host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, std::stri
         rest.size() == 1 ? "" : " and " + std::to_string(rest.size() - 1) + " more";
     search->account.LeftOut(
         "schema", "",
-        "not all new records of " + rest.begin()->first + more +
+        "not all records of " + rest.begin()->first + more +
             " could be checked, so schemas from after the last round may be missing");
   }
   co_return search->account;

@@ -12,9 +12,8 @@
 
 namespace weir::mirror {
 
-// All schemas from before `synced_at` were copied. It takes a few seconds at most, and names the
-// topics that it has not read back to that time.
+// It takes a few seconds at most, and says if it has not read all records.
 host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, std::string mirror,
-                                       std::map<std::string, TopicId> topics, WallTime synced_at);
+                                       std::map<std::string, TopicId> topics);
 
 }  // namespace weir::mirror

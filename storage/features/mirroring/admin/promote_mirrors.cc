@@ -129,13 +129,11 @@ v1::MirrorAccount FailoverAccount(const metadata::Image& image, const metadata::
 }
 
 host::Task<void> AddMissingSchemas(const storage::ShardCore* core, metadata::Mirror mirror,
-                                   TopicsByName topics, int64_t schemas_age_ms,
-                                   v1::MirrorAccount* account) {
+                                   TopicsByName topics, v1::MirrorAccount* account) {
   const auto definition = StoredDefinition(mirror);
   if (!definition || definition->spec.source().schema_registry_url().empty()) co_return;
-  const WallTime synced_at{schemas_age_ms < 0 ? 0 : core->host.clock.WallNow().ms - schemas_age_ms};
   const v1::MirrorAccount more =
-      (co_await FindMissingSchemas(core, mirror.name, std::move(topics), synced_at)).ToMessage();
+      (co_await FindMissingSchemas(core, mirror.name, std::move(topics))).ToMessage();
   account->mutable_items()->MergeFrom(more.items());
   account->set_left_out_count(account->left_out_count() + more.left_out_count());
 }
@@ -155,7 +153,7 @@ AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseComm
   if constexpr (requires { response.account(); }) {
     *response.mutable_account() = FailoverAccount(mirrors.image(), *mirror, *topics, observed);
     co_await AddMissingSchemas(&mirrors.core(), *mirror, *topics,
-                               observed.sync ? observed.sync->sync().schemas_age_ms() : -1,
+
                                response.mutable_account());
     if (observed.sync) {
       const auto compared = co_await CompareWithSnapshot(&mirrors.core(), *mirror);
