@@ -322,8 +322,8 @@ std::vector<Record> SkipForeignIds(const State& state, const Command& command,
   if (registration.has_id()) return skip(registration.subject(), registration.id());
   const UpdateRequest& update = command.settings();
   if (update.has_source_max_id()) return skip(update.subject(), update.source_max_id());
-  if (!command.has_registration() || !limits.has_foreign_records) return {};
-  return RecordsAfterForeignRecords(state, limits.id_salt);
+  if (!command.has_registration()) return {};
+  return RecordsBeforeOwnId(state, limits.has_foreign_records, limits.id_salt);
 }
 
 Decision Rejected(const Rejection& rejection) {

@@ -25,8 +25,10 @@ std::vector<Record> RecordsAfterForeignId(const State& state, const std::string&
   return {NextIdRecord(context, first_id)};
 }
 
-std::vector<Record> RecordsAfterForeignRecords(const State& state, uint64_t salt) {
-  if (state.first_id > 1) return {};
+std::vector<Record> RecordsBeforeOwnId(const State& state, bool has_foreign_records,
+                                       uint64_t salt) {
+  if (state.first_id > (has_foreign_records ? 1 : 0)) return {};
+  if (!has_foreign_records && state.next_ids.size() == 0) return {FirstIdRecord(1)};
   int64_t highest = 0;
   for (const auto& [context, next_id] : state.next_ids) {
     if (next_id < kFirstIdMax / 2) highest = std::max(highest, next_id);

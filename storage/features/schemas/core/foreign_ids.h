@@ -20,7 +20,8 @@ inline constexpr int64_t kForeignIdGap = 1'000'000;
 std::vector<Record> RecordsAfterForeignId(const State& state, const std::string& context,
                                           int32_t id, uint64_t salt);
 
-// For a cluster that has another's records, unless it has skipped ids before.
-std::vector<Record> RecordsAfterForeignRecords(const State& state, uint64_t salt);
+// Before the registry chooses an id. It skips some once, if the cluster has another's records, or
+// if a release that left no gap may have imported its schemas.
+std::vector<Record> RecordsBeforeOwnId(const State& state, bool has_foreign_records, uint64_t salt);
 
 }  // namespace weir::registry

@@ -442,5 +442,10 @@ TEST_F(RegistryCore, LeavesMemoryForOtherSubjects) {
   EXPECT_EQ(CodeOf(Register("other", Avro(Field("g")))), Code::kNone);
 }
 
+TEST_F(RegistryCore, SkipsIdsOnceInALogThatDoesNotSayWhetherItWasImported) {
+  ASSERT_TRUE(Apply(NextIdRecord("", 2), state_));
+  EXPECT_GT(Register("a", Avro("")).id(), 1'000'000);
+}
+
 }  // namespace
 }  // namespace weir::registry

@@ -111,7 +111,7 @@ bool PageCutter::AddRecord(SchemaPage& page) {
     page.mutable_records()->Add(std::move(record));
     return true;
   };
-  if (!std::exchange(has_added_first_id_, true) && state_.first_id > State().first_id) {
+  if (!std::exchange(has_added_first_id_, true) && state_.first_id > 1) {
     return add(FirstIdRecord(state_.first_id));
   }
   if (next_id_ != state_.next_ids.end()) {
@@ -146,8 +146,7 @@ Outcome<node::v1::SchemaCommand> PlanRestoration(std::string_view stored_page,
 
 node::v1::SchemaCommand PlanFirstId(int32_t lost_cluster_count) {
   node::v1::SchemaCommand command;
-  *command.mutable_restoration()->add_records() =
-      FirstIdRecord(PastLostIds(State().first_id, lost_cluster_count));
+  *command.mutable_restoration()->add_records() = FirstIdRecord(PastLostIds(1, lost_cluster_count));
   return command;
 }
 

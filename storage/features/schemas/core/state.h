@@ -104,8 +104,8 @@ struct State {
   PersistentMap<std::string, Settings> settings;
   // By context. It never falls, so that no id is given twice.
   PersistentMap<std::string, int64_t> next_ids;
-  // No context gives out a lower id. See foreign_ids.h.
-  int64_t first_id = 1;
+  // No context gives out a lower id. It is 0 until the log has set it (foreign_ids.h).
+  int64_t first_id = 0;
 
   // The highest created_at_ms. Each new version gets a higher one, so a time stands for a state.
   int64_t registered_until_ms = 0;

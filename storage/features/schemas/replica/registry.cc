@@ -68,7 +68,7 @@ DecisionLimits Registry::limits() const {
   return {.bytes_max = config_.stored_bytes_max(),
           .is_restoring = core_.image().bucket.is_restoring,
           .mirror = MirrorThatCopiesSchemas(core_.image()),
-          .has_foreign_records = state().first_id == 1 && HasMirroredRecords(core_.image()),
+          .has_foreign_records = state().first_id <= 1 && HasMirroredRecords(core_.image()),
           .id_salt = std::hash<ClusterId>()(core_.image().cluster_id)};
 }
 
