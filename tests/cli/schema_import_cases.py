@@ -105,12 +105,13 @@ class SchemaImports(Case):
             weir schema config set compatibility=NONE --subject :.clash:fine
             weir schema config set alias=fine --subject :.clash:aliased
         """)
+        own_id = self.value("weir schema get :.clash:money")["id"]
         add = self.source.add
         add("money", 1, 10, record("M"))
         add("order", 1, 11, record("O", m="M"), references=uses("M", "money"))
-        add("taken", 1, 1, '"long"')
-        add("taken-too", 1, 1, record("T", f="F"), references=uses("F", "fine", 4))
-        add("hidden", 1, 2, '"int"')
+        add("taken", 1, own_id, '"long"')
+        add("taken-too", 1, own_id, record("T", f="F"), references=uses("F", "fine", 4))
+        add("hidden", 1, own_id + 1, '"int"')
         add("aliased", 1, 12, '"float"')
         add("invalid", 1, 13, '"money"')
         add("cycle", 1, 14, record("C"), references=uses("C", "cycle"))
@@ -121,13 +122,12 @@ class SchemaImports(Case):
         self.source.special["/config/fine"] = lambda: (200, {"compatibilityLevel": "FULL"})
         self.source.special["/mode/taken"] = lambda: (200, {"mode": "READONLY"})
         expected = {
-            "money": "has the id 1 here",
+            "money": f"has the id {own_id} here",
             "order": "references version 1 of :.clash:money",
             "taken": "belongs to another schema",
             "taken-too": "belongs to another schema",
             "hidden": "soft-deleted only here",
             "aliased": "alias of fine",
-            "invalid": "Invalid schema",
             "cycle": "references version 1 of :.clash:cycle",
             "huge-id": "32 bits",
             "secret": "status 403",
@@ -135,11 +135,11 @@ class SchemaImports(Case):
         }
         for options in ("--dry-run", ""):
             report = self.copy(f"--context clash {options}", 1)
-            self.assertEqual(counts(report), [1, 0, 0])
+            self.assertEqual(counts(report), [2, 0, 0])
             self.assertEqual(len(report["conflicts"]), len(expected))
             for subject, words in expected.items():
                 self.assertIn(words, reasons(report)[f":.clash:{subject}"])
-        self.assertEqual(self.column("weir schema list :.clash:", "id"), [16, 1])
+        self.assertEqual(self.column("weir schema list :.clash:", "id"), [16, 13, own_id, 10])
         self.assertEqual(
             self.column("weir schema mode get --subject :.clash:taken", "value"), ["READWRITE"]
         )

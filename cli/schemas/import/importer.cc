@@ -92,7 +92,7 @@ host::Task<const admin::GetSchemaSettingsResponse*> Importer::TargetSettings(std
 host::Task<void> Importer::ImportVersion(schema::SubjectVersion key) {
   if (co_await TargetSettings(key.subject) == nullptr) co_return;
   if (const auto obstacle = ObstacleTo(key)) {
-    Report(ConflictOf(key, *obstacle));
+    Report(ConflictOf(key, *obstacle + co_await RegisterAside(key)));
   } else if (!is_dry_run_ || !ReferencesMissing(key)) {
     co_await Register(key);
   } else if (target_ids_.contains(
@@ -111,10 +111,28 @@ std::optional<std::string> Importer::ObstacleTo(const schema::SubjectVersion& ke
   auto obstacle =
       schema::ObstacleTo(wanted, present == target_versions_.end() ? nullptr : &present->second,
                          target_settings_.at(key.subject).own().alias());
-  if (obstacle) return obstacle;
+  return obstacle ? obstacle : ReferenceObstacleTo(key);
+}
+
+host::Task<std::string> Importer::RegisterAside(schema::SubjectVersion key) {
+  const Version& wanted = copy_.versions.at(key);
+  const auto present = target_versions_.find(key);
+  if (present == target_versions_.end() || present->second.id() == wanted.id() ||
+      ReferenceObstacleTo(key))
+    co_return "";
+  admin::RegisterSchemaRequest request = schema::RegistrationAsideOf(key, wanted);
+  request.set_validate_only(is_dry_run_);
+  const auto registered =
+      co_await Ask<admin::RegisterSchemaResponse>(cluster_, "Schemas/RegisterSchema", request);
+  co_return registered ? ". Meanwhile " + request.subject() + " serves the source's id" : "";
+}
+
+std::optional<std::string> Importer::ReferenceObstacleTo(const schema::SubjectVersion& key) const {
+  const Version& wanted = copy_.versions.at(key);
   // The target may have another schema under that name and number.
   for (const auto& reference : wanted.schema().references()) {
     const schema::SubjectVersion target = schema::ReferencedBy(key.subject, reference);
+    if (copy_.dangling.contains(target) && !target_versions_.contains(target)) continue;
     if (!matched_.contains(target)) return "it references " + target.ToString() + ", not imported";
   }
   return std::nullopt;

@@ -48,6 +48,9 @@ class Importer {
 
   host::Task<void> ImportVersion(schema::SubjectVersion key);
   std::optional<std::string> ObstacleTo(const schema::SubjectVersion& key) const;
+  std::optional<std::string> ReferenceObstacleTo(const schema::SubjectVersion& key) const;
+  // Returns what to add to the reason of its conflict.
+  host::Task<std::string> RegisterAside(schema::SubjectVersion key);
   bool ReferencesMissing(const schema::SubjectVersion& key) const;
   host::Task<void> Register(schema::SubjectVersion key);
   host::Task<void> SoftDelete(schema::SubjectVersion key);

@@ -216,6 +216,14 @@ class SourceWalk {
     while (!referenced_.empty() && !failure_) {
       const schema::SubjectVersion key = referenced_.extract(referenced_.begin()).value();
       if (tried_.contains(key)) continue;
+      const auto all =
+          GetOf(key.subject, schema::VersionsRoute(key.subject, /*includes_deleted=*/true),
+                schema::ParseVersionList);
+      if (!all) continue;
+      if (std::ranges::count(*all, key.version) == 0) {
+        copy_.dangling.insert(key);
+        continue;
+      }
       if (const auto live = ListLive(key.subject)) ReadVersion(key, !live->contains(key.version));
     }
   }

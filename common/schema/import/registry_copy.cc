@@ -70,7 +70,8 @@ std::optional<std::string> ObstacleTo(const admin::v1::SchemaVersion& wanted,
   if (present == nullptr) return std::nullopt;
   if (present->id() != wanted.id()) {
     return "the version has the id " + std::to_string(present->id()) +
-           " here: delete it permanently, or import into a context of its own";
+           " here: if no record carries that id, delete it permanently; or import into a context "
+           "of its own";
   }
   if (present->deleted() && !wanted.deleted()) {
     return "the version is soft-deleted only here: delete it permanently to import it again";
@@ -87,6 +88,11 @@ admin::v1::RegisterSchemaRequest RegistrationOf(const SubjectVersion& key,
   *request.mutable_schema() = wanted.schema();
   request.set_force(true);
   return request;
+}
+
+admin::v1::RegisterSchemaRequest RegistrationAsideOf(const SubjectVersion& key,
+                                                     const admin::v1::SchemaVersion& wanted) {
+  return RegistrationOf({key.subject + "~replaced", 0}, wanted);
 }
 
 admin::v1::UpdateSchemaSettingsRequest ReservationOf(const std::string& context, int32_t max_id) {
@@ -112,6 +118,8 @@ RegistryCopy MovedIntoContext(RegistryCopy copy, const std::string& context) {
     moved.settings[MovedSubject(scope, context)] = std::move(settings);
   }
   for (const auto& [own, id] : copy.max_ids) moved.max_ids[context + own] = id;
+  for (const auto& [subject, version] : copy.dangling)
+    moved.dangling.insert({MovedSubject(subject, context), version});
   return moved;
 }
 

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,8 @@ struct RegistryCopy {
   std::vector<ImportConflict> unreadable;
   // By context, the highest id that the source has given out, as far as it tells.
   std::map<std::string, int32_t> max_ids = {};
+  // Referenced versions that the source does not have.
+  std::set<SubjectVersion> dangling = {};
 };
 
 // It is empty for the default context, and otherwise begins with a dot.
@@ -57,6 +60,10 @@ std::optional<std::string> ObstacleTo(const admin::v1::SchemaVersion& wanted,
 // It keeps the id in any mode, and changes nothing if the target has the version already.
 admin::v1::RegisterSchemaRequest RegistrationOf(const SubjectVersion& key,
                                                 const admin::v1::SchemaVersion& wanted);
+
+// For a version whose number has another id in the target. Records carry its id all the same.
+admin::v1::RegisterSchemaRequest RegistrationAsideOf(const SubjectVersion& key,
+                                                     const admin::v1::SchemaVersion& wanted);
 
 // It keeps the target from choosing an id that the source may have used in that context.
 admin::v1::UpdateSchemaSettingsRequest ReservationOf(const std::string& context, int32_t max_id);

@@ -62,7 +62,8 @@ bool AddReferences(const Json& references, admin::Schema& schema) {
   for (const Json& each : references) {
     const Json name = MemberOf(each, "name");
     const Json subject = MemberOf(each, "subject");
-    const auto version = NumberFrom(1, MemberOf(each, "version"));
+    const Json number = MemberOf(each, "version");
+    const auto version = number == -1 ? -1 : NumberFrom(1, number);
     if (!name.is_string() || !subject.is_string() || !version) return false;
     admin::SchemaReference& reference = *schema.add_references();
     reference.set_name(name.get<std::string>());

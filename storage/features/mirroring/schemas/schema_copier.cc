@@ -168,6 +168,8 @@ host::Task<Answer<void>> SchemaCopier::CopySubject(std::string subject) {
                           Excerpt(subject, kShownNameBytesMax) + ": " + listing.error().message);
     co_return Answer<void>();
   }
+  const int32_t latest = listing->all.empty() ? 0 : *listing->all.rbegin();
+  if (ledger_.HasShrunk({subject, latest})) ledger_.Doubt({subject, latest});
   std::string conflict;
   for (const int32_t version : listing->all) {
     if (!listing->here.contains(version)) ledger_.Doubt({subject, version});
@@ -246,6 +248,10 @@ host::Task<Answer<SchemaCopier::Missing>> SchemaCopier::TryToCopy(SubjectVersion
     own = co_await List(key.subject);
     if (!own) co_return std::unexpected(own.error());
     listing = &*own;
+    if (!own->all.contains(key.version) && !own->here.contains(key.version)) {
+      dangling_.insert(key);
+      co_return Missing();
+    }
   }
   auto wanted = co_await Get(schema::VersionRoute(key), schema::ParseVersionDocument);
   if (!wanted) co_return std::unexpected(wanted.error());
@@ -258,22 +264,37 @@ host::Task<Answer<SchemaCopier::Missing>> SchemaCopier::TryToCopy(SubjectVersion
   wanted->set_deleted(!listing->live.contains(key.version));
   const auto here = listing->here.find(key.version);
   const SchemaVersion* present = here == listing->here.end() ? nullptr : &here->second;
+  if (present != nullptr && present->id() == wanted->id() && ledger_.IsRevisited(key)) {
+    ledger_.MarkCopied(key);
+    co_return Missing();
+  }
   const bool replaces =
       present != nullptr && present->id() != wanted->id() && local_.IsOwnCopy(*present);
   if (replaces) present = nullptr;
   const auto obstacle = schema::ObstacleTo(*wanted, present, listing->alias_here);
-  if (obstacle) co_return Conflict(*obstacle);
+  if (obstacle && (present == nullptr || present->id() == wanted->id()))
+    co_return Conflict(*obstacle);
   Missing missing;
   for (const auto& reference : wanted->schema().references()) {
     SubjectVersion target = schema::ReferencedBy(key.subject, reference);
     // The source may have recreated it too, and this schema must not be read with the former one.
     if (present == nullptr && compared_.insert(target).second) ledger_.Doubt(target);
-    if (!ledger_.IsCopied(target)) missing.push_back(std::move(target));
+    if (!ledger_.IsCopied(target) && !dangling_.contains(target))
+      missing.push_back(std::move(target));
   }
   if (!missing.empty()) co_return missing;
+  if (obstacle) {
+    std::ignore = co_await local_.Register(schema::RegistrationAsideOf(key, *wanted));
+    co_return Conflict(*obstacle);
+  }
   const Answer<void> written =
       co_await Write(key, *std::move(wanted), present == nullptr, replaces);
   if (!written) co_return std::unexpected(written.error());
+  // Otherwise a version that the source has destroyed could stay the latest.
+  for (const auto& [number, version] : listing->here) {
+    if (replaces && number > key.version && !listing->all.contains(number))
+      std::ignore = co_await local_.SoftDelete({key.subject, number});
+  }
   co_return missing;
 }
 

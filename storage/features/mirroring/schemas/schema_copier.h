@@ -69,6 +69,8 @@ class SchemaCopier {
   Instant deadline_;
   // In this round.
   std::set<schema::SubjectVersion> compared_;
+  // Referenced versions that neither side has.
+  std::set<schema::SubjectVersion> dangling_;
 };
 
 }  // namespace weir::mirror

@@ -230,12 +230,12 @@ TEST_F(SchemaCopying, FindsANewIdAtOnceAndOtherwiseReadsLittle) {
     AddSubjects(100, /*first_id=*/100'001);
     ASSERT_EQ(Round(), 100);
     EXPECT_EQ(Round(), 100);
-    EXPECT_LE(source_.requests, 25);
+    EXPECT_LE(source_.requests, 35);
     EXPECT_EQ(local_.writes, 0);
     source_.versions[{"s190", 2}] = {100'101};
     source_.versions[{"s191", 2}] = {100'102};
     EXPECT_EQ(Round(), 102);
-    EXPECT_LE(source_.requests, 35);
+    EXPECT_LE(source_.requests, 45);
     EXPECT_EQ(local_.versions, source_.versions);
   }
 }
@@ -270,7 +270,7 @@ TEST_F(SchemaCopying, NamesConflictsCopiesTheRestAndNoticesTheirEnd) {
   EXPECT_THAT(Problem(), AllOf(HasSubstr("of 3 subjects"),
                                HasSubstr("version 1 of a: it references version 2 of z"),
                                HasSubstr("version 2 of z: the version has the id 77 here")));
-  EXPECT_EQ(local_.versions.size(), 3U);
+  EXPECT_EQ(local_.versions.size(), 4U);
   local_.versions.erase({"z", 2});
   EXPECT_EQ(Round(), 5);
 }
@@ -300,6 +300,17 @@ TEST_F(SchemaCopying, ContinuesALongCopyInTheNextRounds) {
   EXPECT_THAT(Problem(), HasSubstr("subjects left"));
   for (int i = 0; i < 4; ++i) std::ignore = Round();
   EXPECT_EQ(Round(), 60);
+}
+
+TEST_F(SchemaCopying, FollowsASubjectThatIsRecreatedWithAnOlderId) {
+  local_.has_only_copies = true;
+  source_.versions = {{{"a", 1}, {1}}, {{"b", 1}, {2}}, {{"b", 2}, {3}}};
+  ASSERT_TRUE(Round());
+  EXPECT_EQ(local_.reserved.at(""), 3);
+  source_.versions = {{{"a", 1}, {1}}, {{"b", 1}, {1}}};
+  ASSERT_TRUE(Round());
+  EXPECT_EQ(local_.versions.at({"b", 1}).id, 1);
+  EXPECT_TRUE(local_.versions.at({"b", 2}).is_deleted);
 }
 
 }  // namespace

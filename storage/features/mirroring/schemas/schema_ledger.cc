@@ -49,12 +49,16 @@ void SchemaLedger::MarkDue(const std::string& subject) {
   due_.insert(subject);
 }
 
+// A source that has recreated any version has recreated the latest.
+void SchemaLedger::Revisit(const std::string& subject) {
+  std::vector<int32_t>& copied = subjects_.at(subject).copied;
+  if (!due_.insert(subject).second || copied.empty()) return;
+  subjects_.at(subject).revisited = copied.back();
+  copied.pop_back();
+}
+
 void SchemaLedger::MarkAllDue() {
-  for (auto& [name, subject] : subjects_) {
-    due_.insert(name);
-    // A source that has recreated any version has recreated the latest.
-    if (!subject.copied.empty()) subject.copied.pop_back();
-  }
+  for (const auto& entry : subjects_) Revisit(entry.first);
 }
 
 void SchemaLedger::MarkSomeDue(size_t count) {
@@ -62,7 +66,7 @@ void SchemaLedger::MarkSomeDue(size_t count) {
   for (size_t i = 0; i < std::min(count, subjects_.size()); ++i) {
     const auto next = subjects_.upper_bound(turn_);
     turn_ = (next == subjects_.end() ? subjects_.begin() : next)->first;
-    due_.insert(turn_);
+    Revisit(turn_);
   }
 }
 
@@ -74,6 +78,7 @@ void SchemaLedger::FinishSubject(const std::string& subject, const std::set<int3
                                  const std::string& conflict) {
   Subject& entry = Entry(subject);
   std::erase_if(entry.copied, [&](int32_t version) { return !versions.contains(version); });
+  entry.revisited = 0;
   entry.has_conflict = !conflict.empty();
   if (entry.has_conflict || entry.copied.size() == versions.size()) due_.erase(subject);
   conflicts_.erase(subject);

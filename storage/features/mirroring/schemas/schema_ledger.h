@@ -43,6 +43,14 @@ class SchemaLedger {
                      const std::string& conflict);
 
   bool IsCopied(const schema::SubjectVersion& key) const;
+  // It was copied, and only its id has to be compared again.
+  bool IsRevisited(const schema::SubjectVersion& key) {
+    return Entry(key.subject).revisited == key.version;
+  }
+  // A later version than the source's `latest` was copied.
+  bool HasShrunk(const schema::SubjectVersion& latest) {
+    return Entry(latest.subject).revisited > latest.version;
+  }
   void MarkCopied(const schema::SubjectVersion& key);
   // It is compared with the source's again.
   void Doubt(const schema::SubjectVersion& key);
@@ -64,8 +72,10 @@ class SchemaLedger {
     // Ascending.
     std::vector<int32_t> copied;
     bool has_conflict = false;
+    int32_t revisited = 0;
   };
 
+  void Revisit(const std::string& subject);
   Subject& Entry(const std::string& subject);
 
   std::map<std::string, Subject> subjects_;

@@ -57,7 +57,7 @@ Call<Candidate> PrepareOffer(Offer offer, State state, TextForm form,
                   form, version](ParsedSchemas& parsed) mutable {
     Outcome<Candidate> candidate =
         Prepare(state, parsed, subject, std::move(schema), form, deleted);
-    if (!candidate || form == TextForm::kVerbatim) return candidate;
+    if (!candidate || form >= TextForm::kVerbatim) return candidate;
     version ? SetVersionProperty(state, subject, *version, *candidate)
             : MatchVersionProperty(state, subject, *candidate);
     return candidate;
@@ -102,8 +102,8 @@ Call<void> CheckNextVersion(Offer offer, State state, Candidate candidate) {
 }
 
 TextForm FormOf(const v1::RegisterSchemaRequest& request, const Settings& settings) {
-  const bool is_import = request.force() || settings.mode() == Settings::MODE_IMPORT;
-  if (request.has_id() && is_import) return TextForm::kVerbatim;
+  if (request.has_id() && request.force()) return TextForm::kCopied;
+  if (request.has_id() && settings.mode() == Settings::MODE_IMPORT) return TextForm::kVerbatim;
   return request.normalize() || settings.normalize() ? TextForm::kNormalized : TextForm::kPrinted;
 }
 

@@ -221,10 +221,11 @@ std::string WithoutPrefix(const std::string& name) { return name.substr(name.fin
 
 Outcome<Candidate> Prepare(const State& state, ParsedSchemas& parsed, const std::string& subject,
                            Schema schema, TextForm form, Deleted deleted) {
-  const bool is_import = form == TextForm::kVerbatim;
+  const bool is_import = form >= TextForm::kVerbatim;
   const bool is_annotated = !schema.metadata().empty() || !schema.rule_set().empty();
   const auto latest = FindVersion(state, subject, kLatest, Deleted::kHidden);
-  if (schema.text().empty() && (!latest || !is_annotated || is_import)) {
+  if (schema.text().empty() && form != TextForm::kCopied &&
+      (!latest || !is_annotated || is_import)) {
     return Reject(Code::kInvalidSchema, "Invalid schema: it is empty");
   }
   if (!Schema::Type_IsValid(schema.type())) {
@@ -238,7 +239,10 @@ Outcome<Candidate> Prepare(const State& state, ParsedSchemas& parsed, const std:
 
   const std::string context(PartsOf(subject).context);
   const auto resolved =
-      ResolveReferences(state, context, is_import ? Deleted::kIncluded : Deleted::kHidden, schema);
+      form == TextForm::kCopied
+          ? ReferenceWalk(state).Check(schema, context)
+          : ResolveReferences(state, context, is_import ? Deleted::kIncluded : Deleted::kHidden,
+                              schema);
   if (!resolved) return std::unexpected(resolved.error());
   Outcome<Candidate> candidate = Parsed(state, parsed, context, std::move(schema), form);
   if (!candidate) return candidate;

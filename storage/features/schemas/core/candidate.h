@@ -17,6 +17,8 @@ enum class TextForm : uint8_t {
   kNormalized,
   // For an import. The GUID then equals that in the other registry, and no annotation is added.
   kVerbatim,
+  // The same, even if it is empty or its references lead nowhere.
+  kCopied,
 };
 
 struct Candidate {

@@ -48,6 +48,10 @@ Outcome<void> CheckMayRegister(const State& state, const Command::Register& comm
     return Reject(Code::kInvalidSubject,
                   "the context .__GLOBAL has only settings: use another one");
   }
+  if (subject.ends_with(kReplacedSuffix) && !command.has_id()) {
+    return Reject(Code::kInvalidSubject,
+                  "only an import writes to " + Quoted(subject) + ": leave out its suffix");
+  }
   const bool is_import = EffectiveSettings(state, subject).mode() == Settings::MODE_IMPORT;
   if (is_import == command.has_id() || (command.has_id() && command.is_forced())) return {};
   return Reject(Code::kNotPermitted,
