@@ -37,7 +37,7 @@ host::Task<void> RecordDecoder::Fetch(schema::SchemaId id) {
   if (fetched) {
     if (fetched->is_ambiguous)
       Complain("warning: several contexts have the id " + std::to_string(fetched->id) +
-               ", and the default one is assumed; set confluent.schema.validation.context.name on "
+               ", and the likeliest is assumed; set confluent.schema.validation.context.name on "
                "the topic");
     schemas_[id] = *std::move(fetched);
     co_return;

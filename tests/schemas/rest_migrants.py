@@ -85,7 +85,9 @@ class Migrants(unittest.TestCase):
         nested = "message A { int32 a = 1; string s = 2; } message B { int32 b = 1; int32 c = 2; }"
         first = self.post("maps-value", proto(f"message E {{ {labels} {nested} }}"))
         moved = proto(f"message E {{ {nested} {labels} }}")
-        self.assertEqual(self.registry.call("POST /subjects/maps-value?normalize=true", moved), first)
+        self.assertEqual(
+            self.registry.call("POST /subjects/maps-value?normalize=true", moved), first
+        )
         self.create("maps")
         self.assertIn("may be E.A or E.B", self.send("maps", first["id"], b"\4\0\2\x08\7"))
         self.assertIn('"@type":"E.B"', self.send("maps", first["id"], b"\4\0\2\x10\7"))
@@ -116,7 +118,7 @@ class Migrants(unittest.TestCase):
         self.import_one(":.team:teams-value", 906, body("int"))
         self.cluster.weir("topic", "create", "copies", "teams", "-p", "1")
         self.assertIn("several contexts", self.send("copies", 905, b"\x0e"))
-        self.assertNotIn("views", self.send("teams", 905, b"\x0e"))
+        self.assertIn("printed as bytes", self.send("teams", 905, b"\x0e"))
         self.create("named", "confluent.schema.validation.context.name=.")
         line = "echo {} | weir produce named --value-schema :.old:refunds 2>&1 || true"
         self.assertIn("choose a subject there", self.cluster.run("sh", "-c", line))

@@ -231,7 +231,9 @@ host::Task<Answer<bool>> HasSchema(const storage::ShardCore* core, std::string m
                                    v1::GetSchemaRequest request) {
   const auto found =
       co_await CallAsMirror(core, std::move(mirror), v1::Schemas::kGetSchema, std::move(request));
-  if (found || found.error().code == ErrorCode::kResourceNotFound) co_return found.has_value();
+  if (found || found.error().code == ErrorCode::kResourceNotFound ||
+      found.error().code == ErrorCode::kInvalidRequest)
+    co_return found.has_value();
   co_return std::unexpected(found.error());
 }
 

@@ -78,8 +78,8 @@ Call<v1::GetSchemaResponse> ReadSchema(const Registry& registry, const SubjectAc
                                  ? DoubtAbout(registry.state(), *key, request.subject())
                                  : ContextDoubt::kNone;
   if (doubt == ContextDoubt::kElsewhere && request.strict_context())
-    co_return Missing(Code::kSchemaNotFound,
-                      "Schema " + std::to_string(key->id) + " not found in the subject's context.");
+    co_return Missing(Code::kInvalidSubject,
+                      "schema " + std::to_string(key->id) + ": " + kElsewhereReason);
   const node::v1::StoredSchema& stored = StoredAt(registry.state(), *key);
   v1::GetSchemaResponse response;
   response.set_id(key->id);

@@ -50,6 +50,8 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
   if (found == nullptr || found->is_outdated) ++miss_count_;
   if (found == nullptr) return std::nullopt;
   const int32_t id = found->id;
+  if (found->doubt == ContextDoubt::kElsewhere)
+    return DecodedField{.status = kUndecidable, .schema_id = id, .error = kElsewhereReason};
   if (!found->schema) {
     return DecodedField{
         .status = kUndecidable,
@@ -69,7 +71,7 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
     return DecodedField{.schema_id = id,
                         .type = type,
                         .json = *std::move(json),
-                        .is_ambiguous = found->is_ambiguous};
+                        .is_ambiguous = found->doubt != ContextDoubt::kNone};
   return DecodedField{.status = json.error().is_over_limit    ? kOverLimit
                                 : json.error().is_undecidable ? kUndecidable
                                                               : kInvalid,
@@ -81,22 +83,16 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
 const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, schema::Part part) {
   if (const auto known = found_.find({part, id}); known != found_.end()) return &known->second;
   const std::string& subject = subjects_[std::to_underlying(part)];
-  const bool is_strict =
-      style_ != schema::JsonStyle::kUntagged && std::holds_alternative<int32_t>(id);
-  const auto find = [&](int64_t until_ms) {
-    std::optional<SchemaKey> key = FindSchema(state_, id, subject, until_ms);
-    if (key && is_strict && DoubtAbout(state_, *key, subject, until_ms) == ContextDoubt::kElsewhere)
-      key.reset();
-    return key;
-  };
-  const std::optional<SchemaKey> key = find(until_ms_);
+  const std::optional<SchemaKey> key = FindSchema(state_, id, subject, until_ms_);
   if (!key) return nullptr;
   named_.insert(*key);
   if (found_.size() == kFoundSchemasMax) found_.clear();
   Found& found = found_[{part, id}];
   found.id = key->id;
-  found.is_ambiguous = is_strict && DoubtAbout(state_, *key, subject) != ContextDoubt::kNone;
-  found.is_outdated = key != find(INT64_MAX);
+  // A route does not doubt, or a registration in any other context could change what it copies.
+  if (style_ == schema::JsonStyle::kExact && std::holds_alternative<int32_t>(id))
+    found.doubt = DoubtAbout(state_, *key, subject);
+  found.is_outdated = key != FindSchema(state_, id, subject);
   if (!denied_.contains(*key)) found.schema = parsed_.Get(state_, *key);
   return &found;
 }

@@ -13,6 +13,7 @@
 
 #include "common/schema/decoded_record.h"
 #include "storage/features/schemas/core/parsed_schemas.h"
+#include "storage/features/schemas/core/queries.h"
 #include "storage/features/schemas/core/state.h"
 #include "storage/shard/record_schemas.h"
 
@@ -39,7 +40,7 @@ class SnapshotDecoder final : public schema::FieldDecoder {
   struct Found {
     int32_t id = 0;
     bool is_outdated = false;
-    bool is_ambiguous = false;
+    ContextDoubt doubt = ContextDoubt::kNone;
     // Null if it is denied.
     schema::Checked<schema::SchemaPtr> schema;
   };

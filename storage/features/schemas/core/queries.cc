@@ -31,10 +31,9 @@ bool BelongsTo(const State& state, const SchemaKey& key, std::string_view name, 
          WasUnder(state, key, std::string(name).append(kReplacedSuffix), until_ms);
 }
 
-bool HadSubject(const State& state, const std::string& subject, int64_t until_ms) {
+bool HasSubject(const State& state, const std::string& subject) {
   const auto first = state.versions.LowerBound({subject, 0});
-  return first != state.versions.end() && first->first.subject == subject &&
-         first->second.created_at_ms <= until_ms;
+  return first != state.versions.end() && first->first.subject == subject;
 }
 
 std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid, std::string_view name,
@@ -95,18 +94,18 @@ std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& 
   return WasUnder(state, named, "", until_ms) ? std::optional(named) : std::nullopt;
 }
 
-ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject,
-                        int64_t until_ms) {
+ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject) {
   ContextDoubt doubt = ContextDoubt::kNone;
-  if (state.next_ids.size() < 2 || subject.empty() || PartsOf(subject).is_qualified ||
-      BelongsTo(state, key, subject, until_ms))
-    return doubt;
-  const bool is_here = HadSubject(state, std::string(subject), until_ms);
+  if (state.next_ids.size() < 2 || subject.empty() || PartsOf(subject).is_qualified) return doubt;
+  const bool is_own = BelongsTo(state, key, subject, INT64_MAX);
+  const bool is_here = is_own || HasSubject(state, std::string(subject));
   for (const auto& [context, next_id] : state.next_ids) {
-    if (context.empty()) continue;
-    if (!is_here && HadSubject(state, Canonical(subject, context), until_ms))
-      return ContextDoubt::kElsewhere;
-    if (state.schemas.Contains({context, key.id})) doubt = ContextDoubt::kAmbiguous;
+    if (context == key.context) continue;
+    const bool is_there = HasSubject(state, Canonical(subject, context));
+    if (is_there && !is_here) return ContextDoubt::kElsewhere;
+    const StoredPtr* rival = state.schemas.Find({context, key.id});
+    if (rival == nullptr || AreIdentical(**rival, StoredAt(state, key))) continue;
+    if (!is_own || is_there || context.empty()) doubt = ContextDoubt::kAmbiguous;
   }
   return doubt;
 }

@@ -86,6 +86,7 @@ std::expected<std::string, Resolution> SubjectFor(const SchemaClaim& claim, cons
 // The alias may be set in the schema's context, or lead there from the default one.
 bool IsUnderOrAliased(const State& state, const SchemaKey& key, const std::string& subject) {
   return IsUnder(state, key, subject) ||
+         IsUnder(state, key, subject + std::string(kReplacedSuffix)) ||
          IsUnder(state, key, Unaliased(state, Canonical(subject, key.context))) ||
          IsUnder(state, key, Unaliased(state, subject));
 }
