@@ -31,7 +31,8 @@ void ClearSetting(admin::SchemaSettings& settings, const std::string& key) {
 host::Task<ImportReport> Importer::Run() {
   for (const schema::ImportConflict& each : copy_.unreadable) Report(each);
   co_await ListTarget();
-  if (!is_dry_run_) co_await ReserveIds();
+  co_await ReserveIds(/*is_dry_run=*/true);
+  if (!is_dry_run_) co_await ReserveIds(/*is_dry_run=*/false);
   const std::vector<schema::SubjectVersion> order = schema::InDependencyOrder(copy_);
   ProgressBar bar(is_dry_run_ ? "Checking" : "Importing");
   for (size_t i = 0; i < order.size() && !report_.failure; ++i) {
@@ -49,13 +50,16 @@ host::Task<ImportReport> Importer::Run() {
   co_return report_;
 }
 
-host::Task<void> Importer::ReserveIds() {
+host::Task<void> Importer::ReserveIds(bool is_dry_run) {
   for (const auto& [context, max_id] : copy_.max_ids) {
     if (report_.failure) break;
-    const auto request = schema::ReservationOf(context, max_id);
+    auto request = schema::ReservationOf(context, max_id);
+    request.set_validate_only(is_dry_run);
     const auto reserved = co_await Ask<admin::UpdateSchemaSettingsResponse>(
         cluster_, "Schemas/UpdateSchemaSettings", request);
-    if (!reserved) Report({.subject = request.subject()}, reserved.error());
+    if (reserved) own_max_ids_.emplace(context, reserved->own_max_id());
+    if (!reserved && is_dry_run == is_dry_run_)
+      Report({.subject = request.subject()}, reserved.error());
   }
 }
 
@@ -155,6 +159,14 @@ host::Task<void> Importer::Register(schema::SubjectVersion key) {
   ++(registered->created() ? report_.imported : report_.unchanged);
   if (!registered->warning().empty())
     report_.warnings.push_back(key.ToString() + ": " + registered->warning());
+  const std::string context = schema::ContextOfSubject(key.subject);
+  if (wanted.id() > 0 && wanted.id() <= own_max_ids_[context] &&
+      !target_ids_.contains({context, wanted.id()})) {
+    report_.warnings.push_back(
+        "the id " + std::to_string(wanted.id()) +
+        " may have been deleted permanently here; records that still carry it are now read as " +
+        key.ToString());
+  }
   if (!wanted.guid().empty() && wanted.guid() != registered->version().guid()) {
     ++report_.other_guids;
   }

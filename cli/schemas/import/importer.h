@@ -42,7 +42,7 @@ class Importer {
   using Settings = weir::admin::v1::SchemaSettings;
 
   host::Task<void> ListTarget();
-  host::Task<void> ReserveIds();
+  host::Task<void> ReserveIds(bool is_dry_run);
   // It is null after a failure.
   host::Task<const weir::admin::v1::GetSchemaSettingsResponse*> TargetSettings(std::string scope);
 
@@ -72,6 +72,8 @@ class Importer {
   // The versions that the target has as the source does, or would have after a real run.
   std::set<schema::SubjectVersion> matched_;
   std::set<std::string> conflicting_subjects_;
+  // By context.
+  std::map<std::string, int32_t> own_max_ids_;
   ImportReport report_;
 };
 

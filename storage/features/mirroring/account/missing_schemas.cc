@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -75,9 +76,12 @@ struct SchemaSearch {
       const Uuid* guid = std::get_if<Uuid>(&id);
       guid != nullptr ? request.set_guid(schema::GuidText(*guid))
                       : request.set_id(std::get<int32_t>(id));
-      const Answer<bool> has = co_await HasSchema(core, mirror, request);
-      if (!has) co_return false;
-      if (*has) continue;
+      const auto found = co_await RegistrationTimeOf(core, mirror.name, request);
+      if (!found) co_return false;
+      if (const std::optional<WallTime>& time = *found) {
+        if (guid == nullptr && *time < mirror.created_at) older_ids.insert(request.id());
+        continue;
+      }
       account.LeftOut("schema", guid != nullptr ? request.guid() : std::to_string(request.id()),
                       "records of " + name +
                           " carry this id, and cannot be decoded until its schema is imported");
@@ -104,15 +108,16 @@ struct SchemaSearch {
   }
 
   const storage::ShardCore* core;
-  std::string mirror;
+  metadata::Mirror mirror;
   std::map<std::string, TopicId> unsearched;
   Account account = {};
+  std::set<int32_t> older_ids = {};
   bool is_over = false;
 };
 
 }  // namespace
 
-host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, std::string mirror,
+host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, metadata::Mirror mirror,
                                        std::map<std::string, TopicId> topics) {
   const auto search =
       std::make_shared<SchemaSearch>(SchemaSearch{core, std::move(mirror), std::move(topics)});
@@ -128,6 +133,16 @@ host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, std::stri
         "schema", "",
         "not all records of " + rest.begin()->first + more +
             " could be checked, so schemas from after the last round may be missing");
+  }
+  if (!search->older_ids.empty()) {
+    std::string ids;
+    for (const int32_t id : search->older_ids | std::views::reverse | std::views::take(10))
+      ids += " " + std::to_string(id);
+    search->account.LeftOut(
+        "schema", "",
+        "copied records carry ids that were registered here before the mirror, and are misread if "
+        "the source gave one of them out after the last round; the highest are" +
+            ids);
   }
   co_return search->account;
 }

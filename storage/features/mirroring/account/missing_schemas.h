@@ -13,7 +13,7 @@
 namespace weir::mirror {
 
 // It takes a few seconds at most, and says if it has not read all records.
-host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, std::string mirror,
+host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, metadata::Mirror mirror,
                                        std::map<std::string, TopicId> topics);
 
 }  // namespace weir::mirror

@@ -133,7 +133,7 @@ host::Task<void> AddMissingSchemas(const storage::ShardCore* core, metadata::Mir
   const auto definition = StoredDefinition(mirror);
   if (!definition || definition->spec.source().schema_registry_url().empty()) co_return;
   const v1::MirrorAccount more =
-      (co_await FindMissingSchemas(core, mirror.name, std::move(topics))).ToMessage();
+      (co_await FindMissingSchemas(core, mirror, std::move(topics))).ToMessage();
   account->mutable_items()->MergeFrom(more.items());
   account->set_left_out_count(account->left_out_count() + more.left_out_count());
 }

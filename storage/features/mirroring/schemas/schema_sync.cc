@@ -227,14 +227,24 @@ host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max) {
   }
 }
 
-host::Task<Answer<bool>> HasSchema(const storage::ShardCore* core, std::string mirror,
-                                   v1::GetSchemaRequest request) {
-  const auto found =
-      co_await CallAsMirror(core, std::move(mirror), v1::Schemas::kGetSchema, std::move(request));
-  if (found || found.error().code == ErrorCode::kResourceNotFound ||
-      found.error().code == ErrorCode::kInvalidRequest)
-    co_return found.has_value();
-  co_return std::unexpected(found.error());
+host::Task<Answer<std::optional<WallTime>>> RegistrationTimeOf(const storage::ShardCore* core,
+                                                               std::string mirror,
+                                                               v1::GetSchemaRequest request) {
+  if (const auto found = co_await CallAsMirror(core, mirror, v1::Schemas::kGetSchema, request);
+      !found) {
+    const ErrorCode code = found.error().code;
+    if (code == ErrorCode::kResourceNotFound || code == ErrorCode::kInvalidRequest)
+      co_return std::nullopt;
+    co_return std::unexpected(found.error());
+  }
+  v1::ListSchemaVersionsRequest list;
+  *list.mutable_schema() = std::move(request);
+  list.set_deleted(v1::DELETED_SCHEMAS_INCLUDED);
+  const auto uses = co_await CallAsMirror(core, mirror, v1::Schemas::kListSchemaVersions, list);
+  if (!uses) co_return std::unexpected(uses.error());
+  WallTime latest;
+  for (const auto& each : uses->versions()) latest.ms = std::max(latest.ms, each.created_at_ms());
+  co_return latest;
 }
 
 }  // namespace weir::mirror

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 #include "common/base/error_code.h"
 #include "common/host/task.h"
@@ -25,8 +26,9 @@ host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncSta
 // The same over all subjects, but it writes nothing: a version that is not here is a conflict.
 host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max);
 
-// Whether this cluster has the schema.
-host::Task<Answer<bool>> HasSchema(const storage::ShardCore* core, std::string mirror,
-                                   admin::v1::GetSchemaRequest request);
+// When this cluster last registered the schema. Nothing if it does not have it.
+host::Task<Answer<std::optional<WallTime>>> RegistrationTimeOf(const storage::ShardCore* core,
+                                                               std::string mirror,
+                                                               admin::v1::GetSchemaRequest request);
 
 }  // namespace weir::mirror

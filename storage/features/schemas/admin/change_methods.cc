@@ -70,6 +70,8 @@ Call<v1::UpdateSchemaSettingsResponse> UpdateSchemaSettings(
   if (!may) co_return std::unexpected(may.error());
   v1::UpdateSchemaSettingsResponse response;
   State state = registry->state();
+  if (request.has_source_max_id() && state.first_id <= 1)
+    response.set_own_max_id(registry->MaxIdOf(std::string(PartsOf(scope).context)));
   if (const Settings* own = state.settings.Find(scope)) *response.mutable_previous() = *own;
   const auto result =
       co_await CarryOut(registry, *command, request.validate_only(), WriteDeadline(*registry));
