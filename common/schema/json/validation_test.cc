@@ -132,7 +132,7 @@ TEST(JsonValidation, IsUndecidableOnlyIfItNeedsAnUnsupportedPattern) {
     const Checked<void> valid = schema->Validate("\"a\"", {});
     EXPECT_TRUE(!valid && valid.error().is_undecidable) << pattern;
   }
-  EXPECT_THAT(Validated("{'items':{'type':'string','pattern':'(?>a)'}}", "['a',1]"),
+  EXPECT_THAT(Validated("{'items':{'type':'string','oneOf':[{'pattern':'(?>a)'},{}]}}", "['a',1]"),
               StartsWith("$[1]: expected string"));
   const SchemaPtr names = Parsed("{'patternProperties':{'(?>a)':{}}}");
   EXPECT_EQ(Validated(names, "{}"), "ok");

@@ -124,6 +124,7 @@ bool Validator::CheckString(const Node& node, const Value& value) {
     if (!CheckCount(Rule::kLength, node, value, node.length, length)) return false;
   }
   if (node.pattern != nullptr && !node.pattern->obstacle().empty() && conditions_ == 0) {
+    ++skip_count_;
     skipped_ = {
         .rule = Rule::kUnsupportedPattern, .node = &node, .value = &value, .pattern = node.pattern};
     return true;
@@ -267,12 +268,14 @@ bool Validator::CheckUnion(const Node& node, const Nodes& alternatives, const Va
                            Marks marks) {
   const bool is_one_of = &alternatives == &node.one_of;
   bool has_match = false;
+  const size_t skips_before = skip_count_;
   size_t candidates = 0;
   Violation of_candidate;
   for (const Node* alternative : alternatives) {
-    if (is_one_of ? EvaluateCondition(*alternative, value, marks)
-                  : Evaluate(*alternative, value, marks)) {
-      if (is_one_of && has_match) return Fail(Rule::kSeveralAlternatives, node, value);
+    if (Evaluate(*alternative, value, marks)) {
+      // A skipped pattern may be what tells the alternatives apart.
+      if (is_one_of && has_match && skip_count_ == skips_before)
+        return Fail(Rule::kSeveralAlternatives, node, value);
       if (!is_one_of && marks == kNoMarks) return true;
       has_match = true;
     } else if (is_stopped_) {

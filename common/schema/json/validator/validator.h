@@ -80,6 +80,7 @@ class Validator {
   int conditions_ = 0;
   // A pattern that cannot be applied, and has counted as a match.
   std::optional<Violation> skipped_;
+  size_t skip_count_ = 0;
   int depth_ = 0;
   bool is_stopped_ = false;
 };

@@ -105,7 +105,8 @@ bool JsonDecoder::WriteWellKnown(const MessageType& type, const MessageView& vie
       WriteAny(BytesOf(view.Of(type.fields[0])), BytesOf(view.Of(type.fields[1])), depth);
       return true;
     default:
-      const std::optional<std::string> text = WellKnownText(type, view);
+      const std::optional<std::string> text =
+          is_exact_ && view.unknown_number() ? std::nullopt : WellKnownText(type, view);
       if (text) WriteQuoted(*text);
       return text.has_value();
   }
