@@ -11,6 +11,7 @@
 #include "common/base/planted_bug.h"
 #include "proto/node/routing.pb.h"
 #include "storage/features/routes/core/record_matcher.h"
+#include "storage/features/routes/mirrored_schemas.h"
 #include "storage/partition/client_batches.h"
 #include "storage/partition/proto_ids.h"
 
@@ -33,6 +34,7 @@ constexpr Duration kReadMemoryWait = std::chrono::seconds(5);
 constexpr Duration kHoldRetryMin = std::chrono::milliseconds(500);
 constexpr Duration kHoldRetryMax = std::chrono::minutes(1);
 constexpr Duration kStalledAfter = std::chrono::seconds(30);
+constexpr Duration kMirrorPatience = std::chrono::seconds(15);
 
 }  // namespace
 
@@ -57,6 +59,7 @@ void Pipeline::Stop() {
   decoding_ = nullptr;
   unconfirmed_ = Offset::Max();
   newer_view_.reset();
+  confirming_.reset();
   retries_.Succeed();
   waiting_.reset();
   behind_since_.reset();
@@ -258,17 +261,31 @@ Offset Pipeline::ReadLimit() const {
 
 // The end is taken first, so the view has every schema that was registered before those records.
 void Pipeline::ConfirmSchemas(partition::Partition& source) {
-  const Offset end = source.readable().end(partition::Isolation::kCommitted);
-  auto confirmed = [this, end](const Answer<WallTime>& until) {
-    if (!until) {
-      reading_.reset();
-      return Fail("cannot look up the schema of a record: " + until.error().message);
-    }
-    newer_view_ = {*until, end};
-    progressed_({});
+  const Instant now = assignment_.Now();
+  if (!confirming_) confirming_ = {source.readable().end(partition::Isolation::kCommitted), now};
+  auto confirm = [this, records = *confirming_](bool is_complete) {
+    CHECK(reading_);
+    host::Spawn<Answer<WallTime>>(decoding_->Confirm(),
+                                  reading_->Bind([=, this](const Answer<WallTime>& until) {
+                                    TakeView(records, is_complete, until);
+                                  }));
   };
-  host::Spawn<Answer<WallTime>>(decoding_->Confirm(),
-                                reading_.emplace().Bind(std::move(confirmed)));
+  host::Spawn<bool>(
+      HasSchemasAsOf(assignment_.shard.peers, assignment_.source.topic, now - confirming_->read_at),
+      reading_.emplace().Bind(confirm));
+}
+
+void Pipeline::TakeView(SourceEnd records, bool is_complete, const Answer<WallTime>& until) {
+  const Checkpoint::SchemaView& view = routing_->checkpoint.schemas();
+  if (until && (is_complete || until->ms > view.registered_until_ms())) {
+    newer_view_ = {*until, is_complete ? records.end : Offset(view.confirmed_end())};
+    return progressed_({});
+  }
+  reading_.reset();
+  if (!until) return Fail("cannot look up the schema of a record: " + until.error().message);
+  const Instant now = assignment_.Now();
+  if (now - records.read_at < kMirrorPatience) return retry_timer_.Set(now + kHoldRetryMin);
+  Fail("a record has an unknown schema id, and the source's mirror has yet to copy the schemas");
 }
 
 void Pipeline::Send() {

@@ -78,7 +78,13 @@ class Pipeline {
   void Match(Answer<partition::FetchOutcome> fetched, size_t bytes, Reservation reservation);
   // Null if the patterns need none, or the cluster has no registry.
   storage::Decoding* FindDecoding();
+  struct SourceEnd {
+    Offset end;
+    Instant read_at;
+  };
   void ConfirmSchemas(partition::Partition& source);
+  // Unless the view `is_complete`, an id that it lacks may still come.
+  void TakeView(SourceEnd records, bool is_complete, const Answer<WallTime>& until);
   Offset ReadLimit() const;
 
   void Send();
@@ -102,6 +108,7 @@ class Pipeline {
   std::shared_ptr<storage::Decoding> decoding_;
   // It reads no further until it has a newer view.
   Offset unconfirmed_ = Offset::Max();
+  std::optional<SourceEnd> confirming_;
   std::optional<NewerView> newer_view_;
   // Each has one request in flight at most.
   std::set<NodeId> busy_leaders_;

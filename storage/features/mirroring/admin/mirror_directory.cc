@@ -8,6 +8,7 @@
 #include "common/host/sleep.h"
 #include "common/metadata/features.h"
 #include "common/metadata/topic_name.h"
+#include "common/mirroring/sync_node.h"
 #include "common/security/admin/redaction.h"
 #include "storage/features/mirroring/core/problem.h"
 #include "storage/features/mirroring/link/cluster_calls.h"

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/metadata/topic_config.h"
+#include "common/mirroring/sync_node.h"
 #include "storage/features/mirroring/account/missing_schemas.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/core/account.h"

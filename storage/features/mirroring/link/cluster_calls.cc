@@ -54,15 +54,6 @@ host::Task<std::map<PartitionId, node::v1::CopyStatus>> ReadCopies(const storage
   co_return copies;
 }
 
-NodeId SyncNodeOf(const metadata::Image& image, const metadata::Mirror& mirror) {
-  std::vector<NodeId> active;
-  for (const auto& [id, node] : image.nodes) {
-    if (node.is_active()) active.push_back(id);
-  }
-  if (active.empty()) return kNoNode;
-  return active[static_cast<size_t>(mirror.created_in.value()) % active.size()];
-}
-
 std::vector<TopicId> TopicsOf(const metadata::Image& image, const std::string& mirror) {
   std::vector<TopicId> topics;
   for (const auto& [id, topic] : image.mirrored_topics) {

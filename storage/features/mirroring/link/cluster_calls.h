@@ -23,10 +23,6 @@ host::Task<std::map<PartitionId, node::v1::CopyStatus>> ReadCopies(const storage
                                                                    std::string mirror,
                                                                    std::vector<TopicId> topics);
 
-// The node whose first shard runs the mirror's rounds, or kNoNode. Two nodes may both think so for
-// a moment.
-NodeId SyncNodeOf(const metadata::Image& image, const metadata::Mirror& mirror);
-
 // In all phases.
 std::vector<TopicId> TopicsOf(const metadata::Image& image, const std::string& mirror);
 

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/mirroring/sync_node.h"
 #include "proto/node/mirroring.pb.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
 #include "storage/features/mirroring/metrics/mirror_series.h"

@@ -9,6 +9,7 @@
 
 #include "common/access/grpc/rules/rule_kinds.h"
 #include "common/edge/serve.h"
+#include "common/mirroring/sync_node.h"
 #include "proto/node/mirror_offsets.pb.h"
 #include "storage/features/mirroring/groups/local_groups.h"
 #include "storage/features/mirroring/groups/offset_service.h"
