@@ -36,7 +36,7 @@ host::Task<void> RecordDecoder::Fetch(schema::SchemaId id) {
   client::Outcome<FetchedSchema> fetched = co_await fetcher_.ById(id, subject_);
   if (fetched) {
     if (fetched->is_ambiguous)
-      Complain("warning: several contexts have the id " + std::to_string(fetched->id) +
+      Complain("warning: several contexts may have the id " + std::to_string(fetched->id) +
                ", and the likeliest is assumed; set confluent.schema.validation.context.name on "
                "the topic");
     schemas_[id] = *std::move(fetched);

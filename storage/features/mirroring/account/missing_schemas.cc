@@ -77,7 +77,8 @@ struct SchemaSearch {
       guid != nullptr ? request.set_guid(schema::GuidText(*guid))
                       : request.set_id(std::get<int32_t>(id));
       const auto found = co_await RegistrationTimeOf(core, mirror.name, request);
-      if (!found) co_return false;
+      tail.is_whole &= found.has_value();
+      if (!found) continue;
       if (const std::optional<WallTime>& time = *found) {
         if (guid == nullptr && *time < mirror.created_at) older_ids.insert(request.id());
         continue;

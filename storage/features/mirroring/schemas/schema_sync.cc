@@ -230,13 +230,15 @@ host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max) {
 host::Task<Answer<std::optional<WallTime>>> RegistrationTimeOf(const storage::ShardCore* core,
                                                                std::string mirror,
                                                                v1::GetSchemaRequest request) {
-  if (const auto found = co_await CallAsMirror(core, mirror, v1::Schemas::kGetSchema, request);
-      !found) {
+  const auto found = co_await CallAsMirror(core, mirror, v1::Schemas::kGetSchema, request);
+  if (!found) {
     const ErrorCode code = found.error().code;
     if (code == ErrorCode::kResourceNotFound || code == ErrorCode::kInvalidRequest)
       co_return std::nullopt;
     co_return std::unexpected(found.error());
   }
+  if (found->is_ambiguous())
+    co_return Refuse(ErrorCode::kInvalidRequest, "the context of the id is not known");
   v1::ListSchemaVersionsRequest list;
   *list.mutable_schema() = std::move(request);
   list.set_deleted(v1::DELETED_SCHEMAS_INCLUDED);

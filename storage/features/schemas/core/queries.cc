@@ -99,6 +99,8 @@ ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_vi
   if (state.next_ids.size() < 2 || subject.empty() || PartsOf(subject).is_qualified) return doubt;
   const bool is_own = BelongsTo(state, key, subject, INT64_MAX);
   const bool is_here = is_own || HasSubject(state, std::string(subject));
+  // The topic's first schema may be in another context, and not have arrived.
+  if (!is_here) doubt = ContextDoubt::kAmbiguous;
   for (const auto& [context, next_id] : state.next_ids) {
     if (context == key.context) continue;
     const bool is_there = HasSubject(state, Canonical(subject, context));
