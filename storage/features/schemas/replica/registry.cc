@@ -68,8 +68,23 @@ DecisionLimits Registry::limits() const {
   return {.bytes_max = config_.stored_bytes_max(),
           .is_restoring = core_.image().bucket.is_restoring,
           .mirror = MirrorThatCopiesSchemas(core_.image()),
-          .has_foreign_records = state().first_id <= 1 && HasMirroredRecords(core_.image()),
+          .has_foreign_records =
+              state().first_id <= 1 && (had_mirrored_records_ || HasMirroredRecords(core_.image())),
           .id_salt = std::hash<ClusterId>()(core_.image().cluster_id)};
+}
+
+// Routes and applications may have copied the records into topics that remain.
+void Registry::ImageChanged(const metadata::Image& before, const metadata::Image& after) {
+  if (before.mirrors.size() == after.mirrors.size() && before.configs == after.configs) return;
+  if (state().first_id > 1 || !HasMirroredRecords(before) || HasMirroredRecords(after)) return;
+  if (!std::exchange(had_mirrored_records_, true)) host::Spawn(SkipMirroredIds());
+}
+
+host::Task<void> Registry::SkipMirroredIds() {
+  node::v1::SchemaCommand command;
+  command.mutable_settings()->set_source_max_id(0);
+  while (!co_await Submit(command, core_.host.clock.Now() + kConfirmPatience))
+    co_await host::Sleep(core_.host, kConfirmPatience);
 }
 
 // A registry that follows a mirror leaves out its gap. Otherwise two clusters that mirror each

@@ -72,6 +72,8 @@ class Registry {
 
   // From the node's LogFollower.
   void Publish(std::shared_ptr<const Snapshot> snapshot);
+  // On the writer's shard.
+  void ImageChanged(const metadata::Image& before, const metadata::Image& after);
   // False if the state does not cover `position` by then.
   host::Task<bool> Reach(Position position, Instant deadline);
 
@@ -91,6 +93,7 @@ class Registry {
 
   void Join(Barrier& barrier, Done done);
   host::Task<void> RunRounds(Barrier& barrier);
+  host::Task<void> SkipMirroredIds();
   host::Task<Outcome<void>> RefreshRound();
   host::Task<Outcome<void>> ConfirmRound();
   Outcome<void> CheckMayCreateLog() const;
@@ -109,6 +112,7 @@ class Registry {
   Barrier confirm_{&Registry::ConfirmRound};
   // The last refresh has failed, so readers do not wait for the next.
   bool is_cut_off_ = false;
+  bool had_mirrored_records_ = false;
   std::list<Reacher> reachers_;
   Lifetime lifetime_;
 };

@@ -33,8 +33,10 @@ ReplicaFeature::ReplicaFeature(const storage::ShardCore& core, const Config& con
   writer_ = std::make_unique<LogWriter>(registry_);
 }
 
-void ReplicaFeature::ImageApplied(const metadata::Image&, const metadata::Image&) {
-  if (follower_) follower_->ImageChanged();
+void ReplicaFeature::ImageApplied(const metadata::Image& before, const metadata::Image& after) {
+  if (!follower_) return;
+  follower_->ImageChanged();
+  registry_.ImageChanged(before, after);
 }
 
 void ReplicaFeature::PublishToShards(const std::shared_ptr<const Snapshot>& snapshot) {
