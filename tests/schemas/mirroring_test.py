@@ -92,6 +92,33 @@ class Mirroring(unittest.TestCase):
         self.assertRegex(printed, r"\b5\b.*carry this id")
         self.assertGreater(new.register("own", '"int"')["id"], 1_000_000)
 
+    def test_a_route_waits_for_the_schemas_of_mirrored_records(self):
+        source, node, old = self.start_cluster()
+        target, _, _ = self.start_cluster()
+        source.weir("topic", "create", "orders", "-p", "1")
+        options = ["--source", node["kafka"], "--source-registry", node["schema_registry"]]
+        target.weir("mirror", "create", "dr", *options, "--sync-interval", "2s")
+        target.weir("topic", "create", "out", "-p", "1")
+        rule = ["--from-beginning", "--rule", 'out={"value": {"n": [7]}}']
+        eventually(lambda: target.weir("route", "create", "r", "--source", "orders", *rule))
+        fields = [{"name": "n", "type": "int"}]
+        for doc in "abc":
+            order = {"type": "record", "name": "Order", "doc": doc, "fields": fields}
+            old.register("orders-value", order)
+            source.run("weir", "produce", "orders", given="\0\0\0\1\0unknown")
+            source.run("weir", "produce", "orders", "--value-schema", given='{"n": 7}')
+        eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 3))
+
+    def test_the_gap_in_ids_outlasts_the_mirrored_topics(self):
+        source, node, _ = self.start_cluster()
+        target, _, new = self.start_cluster()
+        source.weir("topic", "create", "orders", "-p", "1")
+        target.weir("mirror", "create", "dr", "--source", node["kafka"], "--sync-interval", "200ms")
+        target.weir("mirror", "promote", "dr")
+        target.weir("mirror", "delete", "dr", "-y")
+        target.weir("topic", "delete", "orders", "-y")
+        self.assertGreater(new.register("own", '"int"')["id"], 1_000_000)
+
     def test_a_secured_source_is_read_with_its_login_and_a_conflict_is_named(self):
         source, target = (SecuredCluster(self.enterContext(Stage())).start() for _ in range(2))
         old, new = (each.registry("n1", certificate="admin") for each in (source, target))
