@@ -109,6 +109,15 @@ class Mirroring(unittest.TestCase):
             source.run("weir", "produce", "orders", "--value-schema", given='{"n": 7}')
         eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 3))
 
+        target.weir("mirror", "failover", "dr", "-y")
+        target.weir("topic", "create", "again", "-p", "1")
+        rule[-1] = rule[-1].replace("out", "again")
+        target.weir("route", "create", "late", "--source", "orders", *rule)
+        describe = ("sh", "-c", "weir route describe late; true")
+        eventually(lambda: self.assertIn("left the schema behind", target.run(*describe)))
+        target.weir("route", "skip", "late", "-y")
+        eventually(lambda: self.assertIn(":7", target.run("weir", "consume", "again")))
+
     def test_the_gap_in_ids_outlasts_the_mirrored_topics(self):
         source, node, _ = self.start_cluster()
         target, _, new = self.start_cluster()

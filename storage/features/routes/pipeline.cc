@@ -34,7 +34,7 @@ constexpr Duration kReadMemoryWait = std::chrono::seconds(5);
 constexpr Duration kHoldRetryMin = std::chrono::milliseconds(500);
 constexpr Duration kHoldRetryMax = std::chrono::minutes(1);
 constexpr Duration kStalledAfter = std::chrono::seconds(30);
-constexpr Duration kMirrorPatience = std::chrono::seconds(15);
+constexpr Duration kMirrorPatience = std::chrono::seconds(10);
 
 }  // namespace
 
@@ -78,6 +78,15 @@ std::optional<Obstacle> Pipeline::obstacle() const {
   const Instant now = assignment_.Now();
   if (auto failure = retries_.Lasting(now)) return failure;
   if (const auto& hold = outbox_.hold(); hold && waiting_) return Describe(*hold, waiting_->since);
+  if (confirming_ && confirming_->doubt && now - confirming_->read_at >= kMirrorPatience) {
+    return Obstacle{
+        .reason = "the record at offset " + std::to_string(position().value()) +
+                  " has an unknown schema id; " + *confirming_->doubt,
+        .since = confirming_->read_at,
+        .next_step = "Bring the schema here, or count the record as invalid with weir route skip " +
+                     assignment_.route,
+        .is_hold = true};
+  }
   if (!behind_since_ || now - *behind_since_ < kStalledAfter) return std::nullopt;
   return Obstacle{
       .reason = busy_leaders_.empty()
@@ -262,30 +271,40 @@ Offset Pipeline::ReadLimit() const {
 // The end is taken first, so the view has every schema that was registered before those records.
 void Pipeline::ConfirmSchemas(partition::Partition& source) {
   const Instant now = assignment_.Now();
-  if (!confirming_) confirming_ = {source.readable().end(partition::Isolation::kCommitted), now};
-  auto confirm = [this, records = *confirming_](bool is_complete) {
+  if (!confirming_)
+    confirming_ = {.end = source.readable().end(partition::Isolation::kCommitted),
+                   .read_at = now,
+                   .read_at_wall = assignment_.shard.host.clock.WallNow()};
+  auto confirm = [this](std::optional<std::string> doubt) {
     CHECK(reading_);
-    host::Spawn<Answer<WallTime>>(decoding_->Confirm(),
-                                  reading_->Bind([=, this](const Answer<WallTime>& until) {
-                                    TakeView(records, is_complete, until);
-                                  }));
+    auto take = [this, doubt = std::move(doubt)](const Answer<WallTime>& until) {
+      TakeView(doubt, until);
+    };
+    host::Spawn<Answer<WallTime>>(decoding_->Confirm(), reading_->Bind(std::move(take)));
   };
-  host::Spawn<bool>(
-      HasSchemasAsOf(assignment_.shard.peers, assignment_.source.topic, now - confirming_->read_at),
-      reading_.emplace().Bind(confirm));
+  const UnknownId id{.partition = assignment_.source,
+                     .offset = position(),
+                     .seen_at = confirming_->read_at_wall,
+                     .age = now - confirming_->read_at,
+                     .has_invalid_target = routing_->plan->invalid_target.has_value()};
+  host::Spawn<std::optional<std::string>>(WhySchemasMayFollow(assignment_.shard.peers, id),
+                                          reading_.emplace().Bind(confirm));
 }
 
-void Pipeline::TakeView(SourceEnd records, bool is_complete, const Answer<WallTime>& until) {
+void Pipeline::TakeView(const std::optional<std::string>& doubt, const Answer<WallTime>& until) {
+  CHECK(confirming_);
   const Checkpoint::SchemaView& view = routing_->checkpoint.schemas();
-  if (until && (is_complete || until->ms > view.registered_until_ms())) {
-    newer_view_ = {*until, is_complete ? records.end : Offset(view.confirmed_end())};
+  Offset end = doubt ? Offset(view.confirmed_end()) : confirming_->end;
+  if (const auto& skip = routing_->skip) end = std::max(end, std::min(skip->end, confirming_->end));
+  if (until && (!doubt || end > position() || until->ms > view.registered_until_ms())) {
+    newer_view_ = {*until, end};
     return progressed_({});
   }
   reading_.reset();
   if (!until) return Fail("cannot look up the schema of a record: " + until.error().message);
-  const Instant now = assignment_.Now();
-  if (now - records.read_at < kMirrorPatience) return retry_timer_.Set(now + kHoldRetryMin);
-  Fail("a record has an unknown schema id, and the source's mirror has yet to copy the schemas");
+  retries_.Succeed();
+  confirming_->doubt = doubt;
+  retry_timer_.Set(assignment_.Now() + kHoldRetryMin);
 }
 
 void Pipeline::Send() {

@@ -81,10 +81,12 @@ class Pipeline {
   struct SourceEnd {
     Offset end;
     Instant read_at;
+    WallTime read_at_wall;
+    std::optional<std::string> doubt = std::nullopt;
   };
   void ConfirmSchemas(partition::Partition& source);
-  // Unless the view `is_complete`, an id that it lacks may still come.
-  void TakeView(SourceEnd records, bool is_complete, const Answer<WallTime>& until);
+  // With a `doubt`, an id that the view lacks may still come.
+  void TakeView(const std::optional<std::string>& doubt, const Answer<WallTime>& until);
   Offset ReadLimit() const;
 
   void Send();

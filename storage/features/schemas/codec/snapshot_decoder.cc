@@ -92,7 +92,9 @@ const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, 
   // A route does not doubt, or a registration in any other context could change what it copies.
   if (style_ == schema::JsonStyle::kExact && std::holds_alternative<int32_t>(id))
     found.doubt = DoubtAbout(state_, *key, subject);
-  found.is_outdated = key != FindSchema(state_, id, subject);
+  found.is_outdated = key != FindSchema(state_, id, subject) ||
+                      (std::holds_alternative<int32_t>(id) &&
+                       DoubtAbout(state_, *key, subject) == ContextDoubt::kElsewhere);
   if (!denied_.contains(*key)) found.schema = parsed_.Get(state_, *key);
   return &found;
 }
