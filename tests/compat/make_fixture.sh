@@ -255,7 +255,7 @@ fill() {
   create compacted "${small[@]}" -c cleanup.policy=compact -c min.cleanable.dirty.ratio=0.01 \
     -c delete.retention.ms=$forever
   create stamped -c message.timestamp.type=LogAppendTime
-  create packed -c compression.type=zstd
+  create packed -c compression.type=zstd -c confluent.schema.validation.context.name=.lab
   for topic in plain cached compacted stamped packed; do write "$topic" 100 none; done
   create codecs
   for codec in gzip snappy lz4 zstd none; do write codecs 30 "$codec"; done
