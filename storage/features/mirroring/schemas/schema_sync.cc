@@ -237,8 +237,6 @@ host::Task<Answer<std::optional<WallTime>>> RegistrationTimeOf(const storage::Sh
       co_return std::nullopt;
     co_return std::unexpected(found.error());
   }
-  if (found->is_ambiguous())
-    co_return Refuse(ErrorCode::kInvalidRequest, "the context of the id is not known");
   v1::ListSchemaVersionsRequest list;
   *list.mutable_schema() = std::move(request);
   list.set_deleted(v1::DELETED_SCHEMAS_INCLUDED);
@@ -246,6 +244,14 @@ host::Task<Answer<std::optional<WallTime>>> RegistrationTimeOf(const storage::Sh
   if (!uses) co_return std::unexpected(uses.error());
   WallTime latest;
   for (const auto& each : uses->versions()) latest.ms = std::max(latest.ms, each.created_at_ms());
+  // The topic's own subject may be in a context that the mirror has not seen yet.
+  const std::string& subject = list.schema().subject();
+  const bool is_own = std::ranges::any_of(uses->versions(), [&](const auto& each) {
+    return each.subject() == subject || each.subject().ends_with(":" + subject);
+  });
+  const metadata::Mirror* stored = core->image().mirrors.Find(mirror);
+  if (found->is_ambiguous() || (!is_own && stored != nullptr && latest >= stored->created_at))
+    co_return Refuse(ErrorCode::kInvalidRequest, "the context of the id is not known");
   co_return latest;
 }
 
