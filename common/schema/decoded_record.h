@@ -52,6 +52,8 @@ class FieldDecoder {
   virtual std::optional<DecodedField> Decode(const Frame& frame, Part part) = 0;
   // How often it has found no schema, or has ignored one that is newer than its reader's view.
   virtual int64_t miss_count() const { return 0; }
+  // Those of them whose id another registry may have given out.
+  virtual int64_t foreign_miss_count() const { return 0; }
 };
 
 // Decodes a key or a value when it is first asked for. It borrows the record's bytes.

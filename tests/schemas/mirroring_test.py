@@ -105,18 +105,18 @@ class Mirroring(unittest.TestCase):
         for doc in "abc":
             order = {"type": "record", "name": "Order", "doc": doc, "fields": fields}
             old.register("orders-value", order)
-            source.run("weir", "produce", "orders", given="\0\0\0\1\0unknown")
+            source.run("weir", "produce", "orders", given="\0\1\0\0\0unknown")
             source.run("weir", "produce", "orders", "--value-schema", given='{"n": 7}')
         eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 3))
 
-        target.weir("mirror", "failover", "dr", "-y")
-        target.weir("topic", "create", "again", "-p", "1")
-        rule[-1] = rule[-1].replace("out", "again")
-        target.weir("route", "create", "late", "--source", "orders", *rule)
-        describe = ("sh", "-c", "weir route describe late; true")
+        source.run("weir", "produce", "orders", given="\0\0\0\0\4lost")
+        source.run("weir", "produce", "orders", "--value-schema", given='{"n": 7}')
+        target.weir("mirror", "promote", "dr")
+        target.weir("mirror", "delete", "dr", "-y")
+        describe = ("sh", "-c", "weir route describe r; true")
         eventually(lambda: self.assertIn("left the schema behind", target.run(*describe)))
-        target.weir("route", "skip", "late", "-y")
-        eventually(lambda: self.assertIn(":7", target.run("weir", "consume", "again")))
+        target.weir("route", "skip", "r", "-y")
+        eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 4))
 
     def test_the_gap_in_ids_outlasts_the_mirrored_topics(self):
         source, node, _ = self.start_cluster()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/routes/mirrored_schemas.h"
 
+#include <algorithm>
 #include <chrono>
 
 #include "common/mirroring/sync_node.h"
@@ -8,14 +9,6 @@
 
 namespace weir::route {
 namespace {
-
-bool MayBeLostInFailover(const metadata::Image& image, const TopicId& topic,
-                         const metadata::MirroredTopic& copy, const UnknownId& id) {
-  if (!copy.is_failover || id.has_invalid_target) return false;
-  if (topic != id.partition.topic) return copy.phase_since >= id.seen_at;
-  const metadata::MirroredPartition* partition = image.mirrored_partitions.Find(id.partition);
-  return copy.is_read_only() || (partition != nullptr && id.offset < partition->copied_end);
-}
 
 host::Task<bool> HasRoundWithin(coordinator::Peers* peers, const metadata::Mirror* mirror,
                                 Duration age) {
@@ -32,19 +25,15 @@ host::Task<bool> HasRoundWithin(coordinator::Peers* peers, const metadata::Mirro
 }  // namespace
 
 host::Task<std::optional<std::string>> WhySchemasMayFollow(coordinator::Peers* peers,
-                                                           UnknownId id) {
+                                                           Duration age) {
   const metadata::Image image = peers->image();
   for (const auto& [name, mirror] : image.mirrors) {
     admin::v1::MirrorSpec spec;
     if (!spec.ParseFromString(mirror.spec) || spec.source().schema_registry_url().empty()) continue;
-    bool is_copying = false;
-    for (const auto& [topic, copy] : image.mirrored_topics) {
-      if (copy.mirror != name) continue;
-      if (MayBeLostInFailover(image, topic, copy, id))
-        co_return "the failover of mirror " + name + " may have left the schema behind";
-      is_copying |= copy.is_copied();
-    }
-    if (is_copying && !co_await HasRoundWithin(peers, &mirror, id.age))
+    const bool is_copying = std::ranges::any_of(image.mirrored_topics, [&](const auto& entry) {
+      return entry.second.mirror == name && entry.second.is_copied();
+    });
+    if (is_copying && !co_await HasRoundWithin(peers, &mirror, age))
       co_return "weir mirror describe " + name + " tells why not all schemas are copied";
   }
   co_return std::nullopt;

@@ -11,16 +11,7 @@
 
 namespace weir::route {
 
-struct UnknownId {
-  PartitionId partition;
-  Offset offset;
-  // Since when, and for how long, the record is known to be here.
-  WallTime seen_at;
-  Duration age;
-  bool has_invalid_target = false;
-};
-
-// A clause for an operator. Nothing if no mirror's source can have the schema.
-host::Task<std::optional<std::string>> WhySchemasMayFollow(coordinator::Peers* peers, UnknownId id);
+// A clause for an operator. Nothing if the mirrors have copied all schemas older than `age`.
+host::Task<std::optional<std::string>> WhySchemasMayFollow(coordinator::Peers* peers, Duration age);
 
 }  // namespace weir::route

@@ -236,6 +236,7 @@ void Pipeline::Match(Answer<partition::FetchOutcome> fetched, size_t bytes,
     if (!ran) return Fail("cannot look up the schema of a record: " + ran.error().message);
     if (selection->needs_schemas) {
       unconfirmed_ = selection->end;
+      awaits_import_ = selection->awaits_import;
       if (unconfirmed_ == outbox_.read_end()) return advance_soon_.Ask();
     }
     Reservation used = assignment_.budget->Charge(assignment_.route_created_in, selection->bytes);
@@ -272,23 +273,19 @@ Offset Pipeline::ReadLimit() const {
 void Pipeline::ConfirmSchemas(partition::Partition& source) {
   const Instant now = assignment_.Now();
   if (!confirming_)
-    confirming_ = {.end = source.readable().end(partition::Isolation::kCommitted),
-                   .read_at = now,
-                   .read_at_wall = assignment_.shard.host.clock.WallNow()};
+    confirming_ = {.end = source.readable().end(partition::Isolation::kCommitted), .read_at = now};
   auto confirm = [this](std::optional<std::string> doubt) {
     CHECK(reading_);
+    if (!doubt && awaits_import_)
+      doubt = "an import, a failover or a restore may have left the schema behind";
     auto take = [this, doubt = std::move(doubt)](const Answer<WallTime>& until) {
       TakeView(doubt, until);
     };
     host::Spawn<Answer<WallTime>>(decoding_->Confirm(), reading_->Bind(std::move(take)));
   };
-  const UnknownId id{.partition = assignment_.source,
-                     .offset = position(),
-                     .seen_at = confirming_->read_at_wall,
-                     .age = now - confirming_->read_at,
-                     .has_invalid_target = routing_->plan->invalid_target.has_value()};
-  host::Spawn<std::optional<std::string>>(WhySchemasMayFollow(assignment_.shard.peers, id),
-                                          reading_.emplace().Bind(confirm));
+  host::Spawn<std::optional<std::string>>(
+      WhySchemasMayFollow(assignment_.shard.peers, now - confirming_->read_at),
+      reading_.emplace().Bind(confirm));
 }
 
 void Pipeline::TakeView(const std::optional<std::string>& doubt, const Answer<WallTime>& until) {
@@ -296,7 +293,8 @@ void Pipeline::TakeView(const std::optional<std::string>& doubt, const Answer<Wa
   const Checkpoint::SchemaView& view = routing_->checkpoint.schemas();
   Offset end = doubt ? Offset(view.confirmed_end()) : confirming_->end;
   if (const auto& skip = routing_->skip) end = std::max(end, std::min(skip->end, confirming_->end));
-  if (until && (!doubt || end > position() || until->ms > view.registered_until_ms())) {
+  if (until &&
+      (!doubt || (end > position() && !awaits_import_) || until->ms > view.registered_until_ms())) {
     newer_view_ = {*until, end};
     return progressed_({});
   }

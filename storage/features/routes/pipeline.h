@@ -81,7 +81,7 @@ class Pipeline {
   struct SourceEnd {
     Offset end;
     Instant read_at;
-    WallTime read_at_wall;
+
     std::optional<std::string> doubt = std::nullopt;
   };
   void ConfirmSchemas(partition::Partition& source);
@@ -110,6 +110,7 @@ class Pipeline {
   std::shared_ptr<storage::Decoding> decoding_;
   // It reads no further until it has a newer view.
   Offset unconfirmed_ = Offset::Max();
+  bool awaits_import_ = false;
   std::optional<SourceEnd> confirming_;
   std::optional<NewerView> newer_view_;
   // Each has one request in flight at most.

@@ -103,6 +103,7 @@ class Selector {
   Counts counts_;
   std::optional<Hold> hold_;
   bool needs_schemas_ = false;
+  bool awaits_import_ = false;
   BatchHeader header_;
   records::Record record_;
   std::string joined_;
@@ -175,11 +176,16 @@ std::string_view Selector::BodyOf(RecordScanner& scanner, size_t bytes) {
 bool Selector::AddRecord(std::string_view body) {
   if (!ParseBody(body, record_)) return SkipOrHold("has more than 10,000 headers, or is malformed");
   const int64_t misses = decoder_ != nullptr ? decoder_->miss_count() : 0;
+  const int64_t foreign_misses = decoder_ != nullptr ? decoder_->foreign_miss_count() : 0;
   schema::DecodedRecord decoded(record_, decoder_);
   const auto [match, denied, undecidable] = matcher_.Evaluate(record_, decoded, JsonSupport());
   scanned_bytes_ += decoded.cost_bytes();
   needs_schemas_ = decoder_ != nullptr && decoder_->miss_count() > misses &&
                    record_.offset.value() >= checkpoint_.schemas().confirmed_end();
+  awaits_import_ = decoder_ != nullptr && decoder_->foreign_miss_count() > foreign_misses &&
+                   plan_.version >= pattern::Version::kTaggedUnions && !plan_.invalid_target &&
+                   !MaySkip();
+  needs_schemas_ |= awaits_import_;
   if (needs_schemas_) return false;
   // As an invalid record, its target would depend on when each node learns of an ACL.
   if (denied != nullptr) {
@@ -232,7 +238,8 @@ Selection Selector::Finish(const std::vector<Target>& targets, Offset end) {
                       .counts = counts_,
                       .storage = arena_,
                       .hold = hold_,
-                      .needs_schemas = needs_schemas_};
+                      .needs_schemas = needs_schemas_,
+                      .awaits_import = awaits_import_};
   // Batches are built a few at a time, so a record with many targets does not need all its copies.
   selection.bytes = sizeof(Selection) + arena_->bytes() + (copies_ * sizeof(SelectedRecord)) +
                     std::min(copied_bytes_, bytes_max_);

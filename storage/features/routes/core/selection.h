@@ -62,6 +62,8 @@ struct Selection {
   std::optional<Hold> hold = std::nullopt;
   // Or else the record at `end` needs a newer view of the registry than the checkpoint's.
   bool needs_schemas = false;
+  // Its id may be another registry's, so only a view that has the schema will do.
+  bool awaits_import = false;
 };
 
 struct SourceRun {

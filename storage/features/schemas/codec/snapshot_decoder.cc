@@ -48,7 +48,12 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
   using enum DecodedField::Status;
   const Found* found = Find(frame.id, part);
   if (found == nullptr || found->is_outdated) ++miss_count_;
-  if (found == nullptr) return std::nullopt;
+  if (found == nullptr) {
+    const int32_t* number = std::get_if<int32_t>(&frame.id);
+    if (state_.first_id > 1 && (number == nullptr || (*number > 0 && *number < state_.first_id)))
+      ++foreign_miss_count_;
+    return std::nullopt;
+  }
   const int32_t id = found->id;
   if (found->doubt == ContextDoubt::kElsewhere)
     return DecodedField{.status = kUndecidable, .schema_id = id, .error = kElsewhereReason};

@@ -35,6 +35,7 @@ class SnapshotDecoder final : public schema::FieldDecoder {
   // Those that records have named, including the denied ones.
   const std::set<SchemaKey>& named() const { return named_; }
   int64_t miss_count() const override { return miss_count_; }
+  int64_t foreign_miss_count() const override { return foreign_miss_count_; }
 
  private:
   struct Found {
@@ -57,6 +58,7 @@ class SnapshotDecoder final : public schema::FieldDecoder {
   std::map<std::pair<schema::Part, schema::SchemaId>, Found> found_;
   std::set<SchemaKey> named_;
   int64_t miss_count_ = 0;
+  int64_t foreign_miss_count_ = 0;
 };
 
 }  // namespace weir::registry
