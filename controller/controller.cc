@@ -13,6 +13,7 @@
 #include "common/access/security_services.h"
 #include "common/metadata/records.h"
 #include "controller/decide/levels.h"
+#include "controller/features/features.h"
 #include "proto/node/forwarding.pb.h"
 
 namespace weir::controller {
@@ -50,7 +51,8 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
   upkeep_ = std::make_unique<service::Upkeep>(host_);
   stepper_ = std::make_unique<service::Stepper>(host_);
   internal_replication_ = std::make_unique<service::InternalReplication>(host_);
-  health_ = std::make_unique<service::Health>(host_, sessions_.get(), upkeep_.get());
+  health_ = std::make_unique<service::Health>(host_, sessions_.get(), upkeep_.get(),
+                                              service::AllFeatures());
   observers_.list = {sessions_.get(), upkeep_.get(), stepper_.get(), internal_replication_.get(),
                      health_.get()};
   observers_.image_changed = [this](const metadata::Image& image) {
@@ -120,7 +122,7 @@ host::Methods Controller::GuardedMethods() {
 }
 
 host::Methods Controller::GuardedAdminMethods() {
-  host::Methods methods = Audited(admin_->Methods());
+  host::Methods methods = Audited(admin_->Methods(service::AllFeatures()));
   host::UnaryMethod envelopes = guard_->ServeEnvelopes(methods);
   methods[node::v1::Forwarding::kForward] = std::move(envelopes);
   methods = guard_->Protect(std::move(methods), access::Port::kController);

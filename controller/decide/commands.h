@@ -3,6 +3,7 @@
 // whoever asks, for decisions are pure.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -19,13 +20,10 @@
 #include "common/metadata/image.h"
 #include "common/metadata/share_config.h"
 #include "controller/decide/limits.h"
-#include "controller/decide/mirror_commands.h"
 #include "controller/decide/operation_commands.h"
 #include "controller/decide/outcomes.h"
 #include "controller/decide/request_key.h"
-#include "controller/decide/route_commands.h"
 #include "controller/decide/security_commands.h"
-#include "controller/decide/tiering_commands.h"
 #include "proto/metadata/records.pb.h"
 
 namespace weir::decide {
@@ -316,15 +314,35 @@ struct RemoveVoter {
   bool validate_only = false;
 };
 
+using Decision = machine::Decision<metadata::v1::Entry, Outcome>;
+
+// A command of controller/features, which brings its own overload of Decide.
+struct FeatureCommand {
+  template <class Body>
+    requires Body::kIsOfFeature
+  FeatureCommand(Body command) {
+    if constexpr (requires { command.request_id; }) request_id = command.request_id;
+    if constexpr (requires { command.validate_only; }) validate_only = command.validate_only;
+    body = std::move(command);
+    decide = [](const metadata::Image& tip, const std::any& erased, machine::Now now) {
+      return Decide(tip, std::any_cast<const Body&>(erased), now);
+    };
+  }
+
+  std::any body;
+  Decision (*decide)(const metadata::Image& tip, const std::any& body, machine::Now now);
+  std::optional<RequestKey> request_id;
+  bool validate_only = false;
+};
+
 using Command =
     std::variant<RegisterNode, UnfenceNode, FenceNode, StopNode, HandOver, ElectLongest,
                  CreateTopic, DeleteTopic, ChangeIsr, UpdateConfigs, AllocateProducerIds,
                  AddPartitions, ElectLeaders, Reassign, CancelReassign, DrainNode, UndrainNode,
                  RemoveNode, FailDirectory, FailReplica, UpgradeFeature, BalanceLeaders, DrainStep,
                  AddLearner, PromoteLearner, RemoveVoter, StartRebalance, ExtendRebalance,
-                 PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, ChangeRoute,
-                 CommitRemoteLogs, ClaimBucket, RegisterBackup, RestoreMetadata, SwitchDirectory,
-                 MarkDegraded, ChangeMirror, GiveUpLastLeaders>;
+                 PaceRebalance, CancelOperation, OperationStep, ChangeSecurity, SwitchDirectory,
+                 MarkDegraded, GiveUpLastLeaders, FeatureCommand>;
 
 // From then on it is judged, and nothing is written.
 inline void SetValidateOnly(Command& command) {
@@ -334,8 +352,6 @@ inline void SetValidateOnly(Command& command) {
       },
       command);
 }
-
-using Decision = machine::Decision<metadata::v1::Entry, Outcome>;
 
 inline Decision RefuseDecision(ErrorCode code, std::string message) {
   return {std::nullopt, Refuse(code, std::move(message))};

@@ -13,6 +13,7 @@
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/metadata_machine.h"
+#include "controller/features/mirroring/core/decisions.h"
 
 namespace weir::decide {
 namespace {
@@ -419,8 +420,8 @@ class World {
     EXPECT_EQ(machine_.Encode(*decision.entry), machine_.Encode(*again.entry));
     ++decided_;
     ++kinds_[command.index()];
-    if (const auto* change = std::get_if<ChangeMirror>(&command)) {
-      mirror_changes_.insert(change->request.change_case());
+    if (const auto* change = std::get_if<FeatureCommand>(&command)) {
+      mirror_changes_.insert(std::any_cast<ChangeMirror>(change->body).request.change_case());
     }
     if (const auto* registered = std::get_if<RegisterNode>(&command)) {
       bool is_clean = registered->previous_epoch == EpochOf(registered->node);

@@ -10,12 +10,9 @@
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
 #include "controller/decide/decisions.h"
-#include "controller/decide/mirrors/decisions.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/decide/request_answers.h"
-#include "controller/decide/routes/decisions.h"
 #include "controller/decide/security/decisions.h"
-#include "controller/decide/tiering/decisions.h"
 
 namespace weir::decide {
 namespace {
@@ -56,7 +53,15 @@ bool IsValidateOnly(const Command& command) {
 }
 
 Decision DecideAny(const metadata::Image& tip, const Command& command, Now now) {
-  return std::visit([&](const auto& c) { return Decide(tip, c, now); }, command);
+  return std::visit(
+      [&]<class C>(const C& c) {
+        if constexpr (std::same_as<C, FeatureCommand>) {
+          return c.decide(tip, c.body, now);
+        } else {
+          return Decide(tip, c, now);
+        }
+      },
+      command);
 }
 
 // The answer alone: no further part follows, and no operation.

@@ -6,12 +6,9 @@
 #include "common/api/selection.h"
 #include "common/edge/request_id.h"
 #include "controller/service/admin_methods.h"
-#include "controller/service/mirrors/methods.h"
 #include "controller/service/moves/methods.h"
 #include "controller/service/operations/methods.h"
-#include "controller/service/routes/methods.h"
 #include "controller/service/security/methods.h"
-#include "controller/service/tiering/methods.h"
 
 namespace weir::service {
 
@@ -26,7 +23,7 @@ Admin::Admin(host::Host host, MetadataDriver* machine, const ActiveController* a
           security),
       pages_(host) {}
 
-host::Methods Admin::Methods() {
+host::Methods Admin::Methods(Features features) {
   host::Methods methods = ClusterMethods(&calls_, quorum_, health_, &pages_);
   methods.merge(NodeMethods(&calls_, health_));
   methods.merge(TopicMethods(&calls_, &host_.random));
@@ -41,9 +38,9 @@ host::Methods Admin::Methods() {
   methods.merge(QuotaMethods(&calls_));
   methods.merge(DelegationTokenMethods(&calls_));
   methods.merge(ReplicaMoveMethods(&calls_));
-  methods.merge(RouteChangeMethods(&calls_));
-  methods.merge(MirrorChangeMethods(&calls_, &host_.random));
-  methods.merge(RemoteLogMethods(&calls_));
+  for (const Feature& each : features) {
+    if (each.methods != nullptr) methods.merge(each.methods({&calls_, &host_.random, features}));
+  }
   return edge::Logged(api::WithSelection(std::move(methods)), host_.clock);
 }
 

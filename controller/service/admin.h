@@ -9,6 +9,7 @@
 #include "controller/quorum/quorum.h"
 #include "controller/service/active.h"
 #include "controller/service/admin_calls.h"
+#include "controller/service/feature.h"
 #include "controller/service/health.h"
 #include "controller/service/metadata_driver.h"
 #include "controller/service/quorum_pages.h"
@@ -22,7 +23,7 @@ class Admin {
         std::function<quorum::Quorum*()> quorum, Health* health = nullptr,
         access::SecurityServices* security = nullptr);
 
-  host::Methods Methods();
+  host::Methods Methods(Features features);
 
  private:
   host::Host host_;

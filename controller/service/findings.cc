@@ -13,7 +13,6 @@
 #include "controller/service/half_failure_findings.h"
 #include "controller/service/report_findings.h"
 #include "controller/service/security_findings.h"
-#include "controller/service/tiering_findings.h"
 
 namespace weir::service {
 namespace {
@@ -372,13 +371,15 @@ std::string Legible(const std::string& bytes, size_t bytes_max) {
   return Excerpt(legible, bytes_max);
 }
 
-Findings Examine(const HealthFacts& facts) {
+Findings Examine(const HealthFacts& facts, const std::vector<FindProblems>& of_features) {
   Findings found;
   for (auto* find : {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
-                     FindPartitions, FindSlowHandovers, FindStuckStableOffsets, FindStuckRoutes,
-                     FindStalledQueues, FindFeatures, FindMissingTopics, FindSecurityProblems,
-                     FindTieringProblems, FindSchemaRegistryProblems, FindMirrorProblems,
-                     FindOutdatedClients, FindDescriptorShortages, FindOutdatedControllers}) {
+                     FindPartitions, FindSlowHandovers, FindStuckStableOffsets, FindFeatures,
+                     FindMissingTopics, FindSecurityProblems}) {
+    find(facts, found);
+  }
+  for (const FindProblems find : of_features) find(facts, found);
+  for (auto* find : {FindOutdatedClients, FindDescriptorShortages, FindOutdatedControllers}) {
     find(facts, found);
   }
   Findings findings;

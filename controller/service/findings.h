@@ -46,9 +46,10 @@ struct HealthFacts {
 };
 
 using Findings = std::vector<admin::v1::Finding>;
+using FindProblems = void (*)(const HealthFacts& facts, Findings& findings);
 
 // The worst first.
-Findings Examine(const HealthFacts& facts);
+Findings Examine(const HealthFacts& facts, const std::vector<FindProblems>& of_features);
 
 // Words of another process as a message may carry them: what is no UTF-8, or does not print, is
 // '?'.

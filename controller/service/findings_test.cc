@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "common/metadata/tiering.h"
+#include "controller/features/features.h"
 #include "controller/service/health.h"
 #include "proto/admin/mirrors.pb.h"
 
@@ -79,7 +80,7 @@ class HealthOf : public testing::Test {
   // A line for each: "! reason subject: message", or with "?" for a warning.
   std::string Told() const {
     std::string told;
-    for (const auto& finding : Examine(facts_)) {
+    for (const auto& finding : Examine(facts_, FindersOf(AllFeatures()))) {
       const bool is_warning = finding.severity() == admin::v1::Finding::SEVERITY_WARNING;
       told += (is_warning ? "? " : "! ") + finding.reason() + " " + finding.subject() + ": " +
               finding.message() + "\n";
@@ -236,7 +237,7 @@ TEST_F(HealthOf, AFailedDiskIsToldOnceWhoeverSaysIt) {
   EXPECT_TRUE(Told().starts_with(
       "! disk_failed nodes/1: data directory /disks/a of node 1 has failed (sync: I/O error ?). "))
       << Told();
-  EXPECT_EQ(Examine(facts_).size(), 1u);
+  EXPECT_EQ(Examine(facts_, FindersOf(AllFeatures())).size(), 1u);
 }
 
 TEST_F(HealthOf, PartitionsAreCountedAndTheFirstNamed) {
@@ -280,7 +281,7 @@ TEST_F(HealthOf, AFeatureThatLagsIsAWarning) {
 TEST_F(HealthOf, TheWorstComesFirst) {
   facts_.disks[NodeId(1)] = {Disk(1, 99)};
   facts_.disks[NodeId(2)] = {Disk(2, 10)};
-  const Findings findings = Examine(facts_);
+  const Findings findings = Examine(facts_, FindersOf(AllFeatures()));
   ASSERT_EQ(findings.size(), 2u);
   EXPECT_EQ(findings[0].reason(), "disk_full");
 }
@@ -366,7 +367,7 @@ TEST_F(HealthOf, MissingTopicsAreBoundedAndTheirClientsQuoted) {
       "h and others. Create it with weir topic create events, or let clients create topics "
       "with weir config set auto.create.topics.enable=true\n");
   for (int i = 0; i < 100; ++i) add("t" + std::to_string(i), "c");
-  EXPECT_EQ(Examine(facts_).size(), 21u);
+  EXPECT_EQ(Examine(facts_, FindersOf(AllFeatures())).size(), 21u);
 }
 
 TEST_F(HealthOf, OutdatedClientsAreBoundedAndQuoted) {
@@ -387,7 +388,7 @@ TEST_F(HealthOf, OutdatedClientsAreBoundedAndQuoted) {
       "(the oldest is 4). Set the Kafka version in its configuration to 2.1.0 or later, or "
       "upgrade its client library\n");
   for (int i = 0; i < 100; ++i) add(std::to_string(i), "a", 3);
-  EXPECT_EQ(Examine(facts_).size(), 21u);
+  EXPECT_EQ(Examine(facts_, FindersOf(AllFeatures())).size(), 21u);
 }
 
 class TieredHealthOf : public HealthOf {

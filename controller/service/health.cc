@@ -30,10 +30,11 @@ std::vector<metadata::Voter> Answering(const metadata::Image& image,
 }
 
 // Beside the strand, for it goes through all partitions, and every scrape asks.
-host::Task<Findings> Examined(host::Host host, HealthFacts facts) {
+host::Task<Findings> Examined(host::Host host, HealthFacts facts, Features features) {
   facts.others = co_await AskFeatures(host, Answering(facts.image, facts.quorum));
-  co_return co_await host::Computed(host.work,
-                                    [facts = std::move(facts)] { return Examine(facts); });
+  co_return co_await host::Computed(host.work, [facts = std::move(facts), features] {
+    return Examine(facts, FindersOf(features));
+  });
 }
 
 bool MayReportAs(const host::Caller& caller, security::ProcessRole role, int32_t id) {
@@ -128,7 +129,8 @@ void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
     if (const auto* disks = sessions_->DisksOf(id)) facts.disks.emplace(id, *disks);
     if (sessions_->HasOutdatedControllers(id)) facts.with_outdated_controllers.push_back(id);
   }
-  host::Spawn<Findings>(Examined(host_, std::move(facts)), lifetime_.Bind(std::move(found)));
+  host::Spawn<Findings>(Examined(host_, std::move(facts), features_),
+                        lifetime_.Bind(std::move(found)));
 }
 
 const node::v1::Disk* Health::DiskOf(NodeId node, const DirectoryId& directory) const {

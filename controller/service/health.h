@@ -9,6 +9,7 @@
 #include "common/edge/methods.h"
 #include "common/host/host.h"
 #include "controller/quorum/quorum.h"
+#include "controller/service/feature.h"
 #include "controller/service/findings.h"
 #include "controller/service/node_reports.h"
 #include "controller/service/sessions.h"
@@ -31,8 +32,8 @@ class SettledIndex {
 class Health : public machine::MachineObserver<metadata::Image> {
  public:
   // All outlive this.
-  Health(host::Host host, const Sessions* sessions, const Upkeep* upkeep)
-      : host_(host), sessions_(sessions), upkeep_(upkeep) {}
+  Health(host::Host host, const Sessions* sessions, const Upkeep* upkeep, Features features)
+      : host_(host), sessions_(sessions), upkeep_(upkeep), features_(features) {}
 
   // weir.node.v1.HealthReports. This outlives them.
   host::Methods Methods();
@@ -58,6 +59,7 @@ class Health : public machine::MachineObserver<metadata::Image> {
   host::Host host_;
   const Sessions* const sessions_;
   const Upkeep* const upkeep_;
+  const Features features_;
   SettledIndex settled_;
   NodeReports reports_;
   std::vector<metadata::Voter> voters_;

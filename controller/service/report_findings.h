@@ -11,14 +11,6 @@ namespace weir::service {
 void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings);
 // "handover_slow".
 void FindSlowHandovers(const HealthFacts& facts, Findings& findings);
-// "route_stuck".
-void FindStuckRoutes(const HealthFacts& facts, Findings& findings);
-// "dead_letters_held" and "queue_stalled".
-void FindStalledQueues(const HealthFacts& facts, Findings& findings);
-// "schema_registry_unavailable", "schema_registry_full" and "schema_validation_incomplete".
-void FindSchemaRegistryProblems(const HealthFacts& facts, Findings& findings);
-// "mirror_stuck", "mirror_not_copied" and "mirror_source_written".
-void FindMirrorProblems(const HealthFacts& facts, Findings& findings);
 // "missing_topic".
 void FindMissingTopics(const HealthFacts& facts, Findings& findings);
 // "outdated_client".

@@ -12,7 +12,9 @@
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/security_records.h"
-#include "controller/decide/tiering/metadata_fixture.h"
+#include "controller/features/backup/core/decisions.h"
+#include "controller/features/features.h"
+#include "controller/features/tiering/core/metadata_fixture.h"
 #include "storage/features/tiering/backup/offset_pages.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/restore/restore_preview.h"
@@ -35,7 +37,8 @@ class RestorePlan : public testing::Test {
     const metadata::BucketClaim claim{old_.image().cluster_id, 1, true};
     ASSERT_TRUE(new_.Submit(decide::ClaimBucket{claim}));
     for (const MetadataBatch& batch : MetadataBatches(backup, new_.image())) {
-      const auto restored = new_.Submit(decide::RestoreMetadata{claim, batch});
+      const auto restored =
+          new_.Submit(decide::RestoreMetadata{claim, batch, RestorersOf(service::AllFeatures())});
       ASSERT_TRUE(restored) << restored.error();
       after_each_batch(new_.image());
     }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "controller/features/features.h"
 #include "controller/quorum/birth.h"
 #include "controller/quorum/memory/memory_quorum_log.h"
 #include "controller/quorum/peer_service.h"
@@ -79,7 +80,7 @@ class Methods : public testing::Test {
   host::Methods OfController() {
     host::Methods methods = birth_.Methods();
     methods.merge(peers_.Methods());
-    methods.merge(admin_.Methods());
+    methods.merge(admin_.Methods(service::AllFeatures()));
     methods.merge(health_.Methods());
     methods[node::v1::Sessions::kOpen.name] = sessions_.Method();
     return methods;
@@ -111,7 +112,7 @@ class Methods : public testing::Test {
   quorum::PeerService peers_;
   service::ActiveController active_;
   service::Sessions sessions_{host_, &active_};
-  service::Health health_{host_, &sessions_, nullptr};
+  service::Health health_{host_, &sessions_, nullptr, {}};
   service::Admin admin_{host_, nullptr, &active_, [] { return nullptr; }};
   partition::LeaderFeeds feeds_{host_, [] { return ClusterId(); },
                                 [](const PartitionId&) { return nullptr; }};
@@ -157,7 +158,7 @@ TEST_F(Methods, OfAdministrationAreServedByTheControllerAndForwardedByEveryNode)
 // What is no message at all is refused with the name of the message that was expected.
 TEST_F(Methods, OfAdministrationReadTheRequestThatIsDeclared) {
   auto declared = Declared();
-  for (auto& [name, method] : admin_.Methods()) {
+  for (auto& [name, method] : admin_.Methods(service::AllFeatures())) {
     std::string refused;
     std::get<host::UnaryMethod>(method)(
         {}, Bytes::FromString("\xff"),

@@ -101,7 +101,7 @@ OF_MIRRORS = {
 FOUND_BY = [
     *(("tests/mirroring/mirroring_test", *found) for found in OF_MIRRORS.items()),
     *(("tests/queues/guarantees_test", *found) for found in OF_QUEUES.items()),
-    *(("controller/decide/tiering/decisions_test", *found) for found in OF_COMMITS.items()),
+    *(("controller/features/tiering/core/decisions_test", *found) for found in OF_COMMITS.items()),
     *(("tests/tiering/tiering_test", *found) for found in OF_UPLOADS.items()),
     *(("tests/cluster/restore_test", *found) for found in OF_RESTORES.items()),
     *(("storage/features/tiering/read/read_test", *found) for found in OF_READERS.items()),

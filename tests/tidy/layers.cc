@@ -71,7 +71,7 @@ Findings Down(const Tree& tree) {
 
 // The feature's folder. It is empty for the core, and for the files that list the features.
 std::string FeatureOf(const std::string& path) {
-  const std::string all = "storage/features/";
+  const std::string all = path.substr(0, path.find('/')) + "/features/";
   if (!path.starts_with(all)) return "";
   const size_t end = path.find('/', all.size());
   return end == std::string::npos ? "" : path.substr(0, end);
@@ -79,11 +79,14 @@ std::string FeatureOf(const std::string& path) {
 
 Findings FeaturesStandApart(const Tree& tree) {
   return ForEachInclude(tree, [](const std::string& path, const std::string& header) {
-    if (!IsWithin(path, "storage") || !IsWithin(header, "storage/features")) return std::string();
+    const std::string program = path.substr(0, path.find('/'));
+    if (!IsWithin(header, program + "/features")) return std::string();
+    // The features' decisions change one image, so they are tested together.
+    if (program == "controller" && IsTestCode(path)) return std::string();
     const std::string feature = FeatureOf(header);
     const bool is_allowed =
-        FolderOf(path) == "storage/features" ||
-        (feature.empty() ? FolderOf(path) == "storage" : feature == FeatureOf(path));
+        FolderOf(path) == program + "/features" ||
+        (feature.empty() ? FolderOf(path) == program : feature == FeatureOf(path));
     return is_allowed ? std::string() : "it may not include " + header;
   });
 }
@@ -106,6 +109,10 @@ const std::vector<std::string>& PureFolders() {
       "common/text",
       "controller/balance",
       "controller/decide",
+      "controller/features/backup/core",
+      "controller/features/mirroring/core",
+      "controller/features/routes/core",
+      "controller/features/tiering/core",
       "controller/raft",
       "storage/broker/share",
       "storage/compaction/core",

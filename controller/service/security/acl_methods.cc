@@ -5,10 +5,10 @@
 #include <variant>
 
 #include "common/access/security_services.h"
+#include "common/mirroring/acl_fingerprint.h"
 #include "common/security/admin/messages.h"
 #include "common/security/admin/names.h"
 #include "common/security/authorizer.h"
-#include "controller/decide/mirrors/acl_fingerprint.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
@@ -61,7 +61,7 @@ v1::DeleteAclsResponse RemovedAcls(const decide::Outcome& outcome) {
 
 bool IsMirrored(const metadata::Image& image, const security::Acl& acl) {
   if (image.mirrors.empty()) return false;
-  const uint64_t fingerprint = decide::AclFingerprintOf(acl);
+  const uint64_t fingerprint = mirror::AclFingerprintOf(acl);
   return std::ranges::any_of(image.mirrors, [&](const auto& entry) {
     return std::ranges::binary_search(entry.second.copied_acls, fingerprint);
   });

@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+
+#include <random>
+#include <string>
+#include <vector>
+
+#include "common/metadata/remote_log_records.h"
+#include "common/metadata/route_records.h"
+#include "common/metadata/snapshot.h"
+#include "common/metadata/topic_config.h"
+#include "controller/features/backup/core/decisions.h"
+#include "controller/features/features.h"
+#include "controller/features/tiering/core/metadata_fixture.h"
+#include "tests/planted/bug_from_environment.h"
+
+namespace weir::decide {
+namespace {
+
+using enum ErrorCode;
+using metadata::BucketClaim;
+using metadata::RemoteLog;
+
+class Tiering : public testing::Test, protected TieredMetadata {
+ protected:
+  void TearDown() override {
+    EXPECT_EQ(metadata::Violations(image()), std::vector<std::string>());
+    EXPECT_EQ(metadata::ReadSnapshot(metadata::WriteSnapshot(image())).value(), image());
+  }
+
+  ErrorCode Upload(const PartitionId& id, int64_t start, int64_t end) {
+    return Commit(id, Successor(id, start, end));
+  }
+  ErrorCode Deactivate(const PartitionId& id) {
+    return Commit(id, {.generation = Successor(id, 0, 0).generation});
+  }
+  ErrorCode CodeOf(const Command& command) {
+    const auto answer = Submit(command);
+    return answer ? kNone : answer.error().code;
+  }
+};
+
+TEST_F(Tiering, JudgesEachCommitOfAnEntryAlone) {
+  const PartitionId id = Create("t");
+  const NodeId leader = image().partitions.Find(id)->leader;
+  const RemoteLog first = Successor(id, 0, 10);
+  const LogIndex before = image().index;
+  EXPECT_EQ(Commit({leader,
+                    {{{id.topic, PartitionIndex(1)}, LeaderEpoch(0), first},
+                     {id, LeaderEpoch(1), first},
+                     {id, LeaderEpoch(0), first},
+                     {id, LeaderEpoch(0), Successor(id, 0, 20)}}}),
+            (std::vector{kUnknownTopicId, kFencedLeaderEpoch, kNone, kInvalidUpdateVersion}));
+  EXPECT_EQ(image().index, before + 1);
+  EXPECT_EQ(*image().remote_logs.Find(id), first);
+}
+
+TEST_F(Tiering, RecognizesARepeatedCommitAndRefusesADeposedLeader) {
+  PlantBugFromEnvironment();
+  const PartitionId id = Create("t");
+  const NodeId leader = image().partitions.Find(id)->leader;
+  const CommitRemoteLogs first{leader, {{id, LeaderEpoch(0), Successor(id, 0, 10)}}};
+  ASSERT_EQ(Commit(first), std::vector{kNone});
+  ASSERT_TRUE(Submit(FenceNode{leader, image().nodes.Find(leader)->epoch}));
+  const LogIndex before = image().index;
+  EXPECT_EQ(Commit(first), std::vector{kNone});
+  EXPECT_EQ(Commit({leader, {{id, LeaderEpoch(0), Successor(id, 0, 20)}}}),
+            std::vector{kFencedLeaderEpoch});
+  EXPECT_EQ(image().index, before);
+}
+
+TEST_F(Tiering, RefusesARemoteLogThatBreaksAnInvariant) {
+  const PartitionId id = Create("t");
+  ASSERT_EQ(Upload(id, 5, 10), kNone);
+  EXPECT_EQ(Upload(id, 4, 10), kInvalidRequest);
+  EXPECT_EQ(Upload(id, 5, 9), kInvalidRequest);
+  EXPECT_EQ(Upload(id, 11, 10), kInvalidRequest);
+  RemoteLog log = Successor(id, 5, 10);
+  log.last_epoch = LeaderEpoch(1);
+  EXPECT_EQ(Commit(id, log), kInvalidRequest);
+  log = Successor(id, 5, 10);
+  log.root.resize(kRootBytesMax + 1);
+  EXPECT_EQ(Commit(id, log), kInvalidRequest);
+  EXPECT_EQ(Deactivate(id), kPolicyViolation);
+}
+
+TEST_F(Tiering, FitsTheLargestRequestIntoOneEntry) {
+  const PartitionId id = Create("t");
+  CommitRemoteLogs command{.node = image().partitions.Find(id)->leader};
+  RemoteLog log = Successor(id, 0, 1);
+  log.root.resize(kRootBytesMax);
+  for (; command.commits.size() < kRemoteLogCommitsMax; ++log.generation) {
+    command.commits.push_back({id, LeaderEpoch(0), log});
+  }
+  EXPECT_EQ(Commit(command), std::vector(kRemoteLogCommitsMax, kNone));
+  command.commits.push_back({id, LeaderEpoch(0), log});
+  EXPECT_EQ(CodeOf(command), kInvalidRequest);
+}
+
+TEST_F(Tiering, IsTurnedOffWithoutConsentOnceReplicasCanDownload) {
+  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kLosslessLevel));
+  ASSERT_EQ(Upload(Create("t"), 0, 10), kNone);
+  EXPECT_TRUE(Configure("t", {{"remote.storage.enable", "false"}}));
+}
+
+TEST_F(Tiering, IsTurnedOffWithoutConsentOnlyWhileTheBucketIsEmpty) {
+  const PartitionId id = Create("t");
+  ASSERT_EQ(Upload(id, 0, 0), kNone);
+  ASSERT_TRUE(Configure("t", {{"remote.storage.enable", "false"}}));
+  EXPECT_EQ(Upload(id, 0, 10), kPolicyViolation) << "an upload that was under way";
+  EXPECT_EQ(Deactivate(id), kNone);
+  EXPECT_EQ(Upload(id, 0, 0), kPolicyViolation);
+
+  ASSERT_TRUE(Configure("t", {{"remote.storage.enable", "true"}}));
+  ASSERT_EQ(Upload(id, 0, 10), kNone);
+  const auto refused = Configure("t", {{"remote.storage.enable", "false"}});
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().message.contains("remote.log.delete.on.disable=true"));
+  EXPECT_TRUE(Configure(
+      "t", {{"remote.storage.enable", "false"}, {"remote.log.delete.on.disable", "true"}}));
+  EXPECT_EQ(Upload(id, 5, 10), kNone) << "retention goes on until the leader has noticed";
+  EXPECT_EQ(Deactivate(id), kNone);
+}
+
+TEST_F(Tiering, ByDefaultCannotBeTurnedOffUnderATopicWithRecords) {
+  ASSERT_TRUE(Configure("", {{"remote.storage.enable", "true"}}));
+  const PartitionId id = Create("t", 1, {});
+  const PartitionId internal = Create("__consumer_offsets", 1, {{"cleanup.policy", "compact"}});
+  EXPECT_EQ(Upload(internal, 0, 0), kPolicyViolation);
+  ASSERT_EQ(Upload(id, 0, 10), kNone);
+  const UpdateConfigs reset{.scope = metadata::ConfigScope::kCluster,
+                            .reset = {"remote.storage.enable"}};
+  EXPECT_EQ(CodeOf(reset), kInvalidConfig);
+  ASSERT_TRUE(Configure("t", {{"remote.storage.enable", "true"}}));
+  EXPECT_EQ(CodeOf(reset), kNone);
+}
+
+TEST_F(Tiering, GivesLocalRetentionAnEffectOnlyWhileItIsOn) {
+  const TopicId topic = Create("t", 1, {{"retention.ms", "9"}, {"local.retention.ms", "5"}}).topic;
+  EXPECT_EQ(metadata::TopicConfigOf(image(), topic).tiering.local_retention_ms, 9);
+  ASSERT_TRUE(Configure("t", {{"remote.storage.enable", "true"}, {"retention.bytes", "70"}}));
+  EXPECT_EQ(metadata::TopicConfigOf(image(), topic).tiering,
+            (metadata::TieringConfig{.is_enabled = true,
+                                     .local_retention_ms = 5,
+                                     .local_retention_bytes = 70,
+                                     .loss_window_ms = 3'600'000}));
+}
+
+TEST_F(Tiering, KeepsTheFirstClaim) {
+  const BucketClaim first{ClusterId(NextUuid())};
+  EXPECT_EQ(CodeOf(ClaimBucket{}), kInvalidRequest);
+  EXPECT_EQ(CodeOf(ClaimBucket{{first.origin, 1, false}}), kPolicyViolation);
+  EXPECT_EQ(CodeOf(ClaimBucket{first}), kNone);
+  EXPECT_EQ(CodeOf(ClaimBucket{first}), kNone);
+  EXPECT_EQ(CodeOf(ClaimBucket{{ClusterId(NextUuid())}}), kPolicyViolation);
+  EXPECT_EQ(CodeOf(ClaimBucket{{first.origin, 1, true}}), kPolicyViolation);
+  EXPECT_EQ(image().bucket, first);
+}
+
+TEST_F(Tiering, TakesRestoredRecordsOnlyDuringTheRestore) {
+  const BucketClaim claim{ClusterId(NextUuid()), 1, true};
+  const RestoreMetadata ids{claim, {metadata::ToRecord(metadata::ProducerIds{})}};
+  EXPECT_EQ(CodeOf(ids), kPolicyViolation);
+  ASSERT_EQ(CodeOf(ClaimBucket{claim}), kNone);
+  EXPECT_EQ(CodeOf(ids), kNone);
+  EXPECT_EQ(CodeOf(CreateTopic{.name = "t", .partition_count = 1}), kPolicyViolation);
+  ASSERT_EQ(CodeOf(ClaimBucket{{claim.origin, 1, false}}), kNone);
+  EXPECT_EQ(CodeOf(ids), kPolicyViolation);
+  EXPECT_EQ(CodeOf(ClaimBucket{claim}), kPolicyViolation) << "a delayed duplicate";
+}
+
+TEST_F(Tiering, RestoresARoutesPatternVersionButNotItsSkips) {
+  const BucketClaim claim{ClusterId(NextUuid()), 1, true};
+  ASSERT_EQ(CodeOf(ClaimBucket{claim}), kNone);
+  const metadata::Route route{.name = "copies",
+                              .source = "events",
+                              .rules = {{"{}", "copies"}},
+                              .pattern_version = 2,
+                              .skips = {{.end = Offset(7)}}};
+  const RestoreMetadata restore{
+      claim, {metadata::ToRecord(route)}, RestorersOf(service::AllFeatures())};
+  EXPECT_EQ(CodeOf(restore), kInvalidRequest);
+  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kLosslessLevel));
+  ASSERT_EQ(CodeOf(restore), kNone);
+  EXPECT_EQ(image().routes.Find("copies")->pattern_version, 2);
+  EXPECT_TRUE(image().routes.Find("copies")->skips.empty());
+}
+
+TEST_F(Tiering, RefusesRestoredRecordsThatDoNotFit) {
+  const BucketClaim claim{ClusterId(NextUuid()), 1, true};
+  ASSERT_EQ(CodeOf(ClaimBucket{claim}), kNone);
+  const metadata::Topic topic{TopicId(NextUuid()), "t", {}};
+  const metadata::Partition partition{.replicas = {{NodeId(9), DirectoryId(NextUuid())}}};
+  const std::string value = "soon";
+  for (const metadata::v1::Record& record :
+       {metadata::v1::Record(), metadata::ToRecord(topic),
+        metadata::ToRecord({topic.id, PartitionIndex(0)}, partition),
+        metadata::ToRecord(metadata::ConfigKey{.key = "retention.ms"}, &value),
+        metadata::ToFeatureRecord("metadata", 99)}) {
+    EXPECT_EQ(CodeOf(RestoreMetadata{claim, {record}}), kInvalidRequest) << record.DebugString();
+  }
+}
+
+// Delayed and duplicated commits, between failovers and changes of the settings.
+TEST_F(Tiering, NeverDropsRecordsWithoutRetentionOrConsent) {
+  std::mt19937_64 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp)
+  const auto draw = [&](size_t below) { return static_cast<int64_t>(random() % below); };
+  const PartitionId id = Create("t");
+  std::vector<CommitRemoteLogs> sent;
+  bool has_consented = false;
+  int accepted = 0;
+  for (int step = 0; step < 3000 && !HasFailure(); ++step) {
+    const metadata::Partition partition = *image().partitions.Find(id);
+    const RemoteLog* known = image().remote_logs.Find(id);
+    const RemoteLog before = known != nullptr ? *known : RemoteLog();
+    if (draw(20) == 0) {
+      ASSERT_TRUE(Submit(FailReplica{partition.leader, image().nodes.Find(partition.leader)->epoch,
+                                     id, partition.leader_epoch}));
+      continue;
+    }
+    if (draw(10) == 0) {
+      const bool is_on = draw(2) == 0;
+      const bool deletes = draw(3) == 0;
+      const bool was_on = metadata::IsTiered(image(), id.topic);
+      const bool is_set =
+          Configure("t", {{"remote.storage.enable", is_on ? "true" : "false"},
+                          {"remote.log.delete.on.disable", deletes ? "true" : "false"}})
+              .has_value();
+      if (is_set && was_on != is_on) has_consented = !is_on && deletes;
+      continue;
+    }
+    RemoteLog next = Successor(id, before.start.value() + draw(2), before.end.value() + draw(4));
+    if (draw(4) == 0) next = {.generation = next.generation};
+    sent.push_back({partition.leader, {{id, partition.leader_epoch, next}}});
+    const CommitRemoteLogs& arrived =
+        sent[sent.size() - 1 - draw(std::min<size_t>(sent.size(), 3))];
+    Commit(arrived);
+    known = image().remote_logs.Find(id);
+    if (known == nullptr || *known == before) continue;
+    ++accepted;
+    EXPECT_EQ(known->generation, before.generation + 1);
+    EXPECT_EQ(arrived.commits[0].leader_epoch, partition.leader_epoch);
+    EXPECT_TRUE(known->is_active ? !before.is_active || known->end >= before.end
+                                 : before.is_empty() || has_consented);
+  }
+  EXPECT_GT(accepted, 200);
+}
+
+TEST_F(Tiering, RemovesRemoteLogsWithTheirTopic) {
+  ASSERT_EQ(Upload(Create("t"), 0, 10), kNone);
+  ASSERT_TRUE(Submit(DeleteTopic{.name = "t"}));
+  EXPECT_TRUE(image().remote_logs.empty());
+}
+
+}  // namespace
+}  // namespace weir::decide
