@@ -19,7 +19,7 @@
 #include "cli/dev/run/commands.h"
 #include "cli/generate/commands.h"
 #include "cli/manifest/commands.h"
-#include "cli/mirrors/commands.h"
+#include "cli/mirroring/commands.h"
 #include "cli/output/standard_output.h"
 #include "cli/placement/commands.h"
 #include "cli/queues/commands.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sections of the console. Each gets the rest of the URL's path.
-import { BucketPage } from "../pages/bucket/BucketPage";
+import { BucketPage } from "../pages/tiering/BucketPage";
 import { Groups } from "../pages/groups/Groups";
-import { Mirrors } from "../pages/mirrors/Mirrors";
+import { Mirrors } from "../pages/mirroring/Mirrors";
 import { Nodes } from "../pages/nodes/NodePage";
 import { Quorum } from "../pages/nodes/Quorum";
 import { Overview } from "../pages/overview/Overview";

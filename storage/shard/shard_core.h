@@ -15,7 +15,7 @@
 #include "common/host/agreed_clock.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
-#include "proto/tier/backup.pb.h"
+#include "proto/tiering/backup.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/broker/records.h"
 #include "storage/broker/replicas/partitions.h"

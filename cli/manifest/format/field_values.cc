@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "cli/manifest/format/setting.h"
-#include "cli/mirrors/source/source_settings.h"
+#include "cli/mirroring/source/source_settings.h"
 #include "cli/words/acl_words.h"
 #include "cli/words/joined.h"
 #include "cli/words/quantity.h"

@@ -5,8 +5,8 @@
 
 #include "cli/manifest/format/keys.h"
 #include "cli/manifest/format/setting.h"
-#include "cli/mirrors/source/pem_blocks.h"
-#include "cli/mirrors/source/source_settings.h"
+#include "cli/mirroring/source/pem_blocks.h"
+#include "cli/mirroring/source/source_settings.h"
 #include "common/metadata/config_definition.h"
 
 namespace weir::cli::manifest {

@@ -13,7 +13,7 @@
 #include "cli/manifest/format/route_pattern.h"
 #include "cli/manifest/format/setting.h"
 #include "cli/manifest/format/yaml_tree.h"
-#include "cli/mirrors/source/pem_blocks.h"
+#include "cli/mirroring/source/pem_blocks.h"
 #include "cli/security/acl_arguments.h"
 #include "cli/security/quota_words.h"
 #include "cli/words/acl_words.h"

@@ -9,7 +9,7 @@
 #include "cli/connection/secret_input.h"
 #include "cli/manifest/format/setting.h"
 #include "cli/manifest/plan/planner.h"
-#include "cli/mirrors/source/pem_blocks.h"
+#include "cli/mirroring/source/pem_blocks.h"
 #include "cli/words/joined.h"
 
 namespace weir::cli::manifest {

@@ -10,7 +10,7 @@ import { href } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
-import { topicSize } from "../bucket/bucketParts";
+import { topicSize } from "../tiering/bucketParts";
 import { DiskUsage, NODE_AND_STATUS } from "../nodes/nodeStatus";
 
 export const SUMMARY_ROWS = 5;

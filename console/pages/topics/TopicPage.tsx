@@ -7,7 +7,7 @@ import { ActionButton } from "../../ui/actions";
 import { Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Loaded, Notice } from "../../ui/states";
-import { TopicTiering } from "../bucket/TopicTiering";
+import { TopicTiering } from "../tiering/TopicTiering";
 import { TopicConsumers } from "../groups/TopicConsumers";
 import { RecordBrowser } from "../records/RecordBrowser";
 import { TrimButton } from "../records/TrimButton";

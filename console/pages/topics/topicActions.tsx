@@ -11,7 +11,7 @@ import { TextField } from "../../ui/controls";
 import { Details } from "../../ui/layout";
 import { href, navigate } from "../../ui/location";
 import { Notice } from "../../ui/states";
-import { topicSize } from "../bucket/bucketParts";
+import { topicSize } from "../tiering/bucketParts";
 
 interface TopicDialogProps {
   topic: Topic;

@@ -15,7 +15,7 @@
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "common/metadata/image.h"
-#include "proto/tier/backup.pb.h"
+#include "proto/tiering/backup.pb.h"
 #include "storage/broker/catalog.h"
 #include "storage/compaction/driver/cleaner.h"
 #include "storage/features/tiering/config.h"

@@ -22,7 +22,7 @@
 #include "common/metadata/image.h"
 #include "proto/node/group_offsets.pb.h"
 #include "proto/node/restore_points.pb.h"
-#include "proto/tier/backup.pb.h"
+#include "proto/tiering/backup.pb.h"
 #include "storage/features/tiering/core/manifest.h"
 
 namespace weir::tier {

@@ -10,7 +10,7 @@
 #include "common/base/error.h"
 #include "common/host/task.h"
 #include "common/metadata/image.h"
-#include "proto/tier/backup.pb.h"
+#include "proto/tiering/backup.pb.h"
 #include "storage/features/tiering/backup/schema_pages.h"
 
 namespace weir::coordinator {

@@ -9,7 +9,7 @@
 
 #include "common/codec/crc32c.h"
 #include "common/records/batch.h"
-#include "proto/tier/tier.pb.h"
+#include "proto/tiering/tier.pb.h"
 #include "storage/features/tiering/core/envelope.h"
 #include "storage/log/producer_snapshot.h"
 

@@ -9,7 +9,7 @@
 
 #include "common/base/error.h"
 #include "common/base/ids.h"
-#include "proto/tier/tier.pb.h"
+#include "proto/tiering/tier.pb.h"
 #include "storage/features/tiering/core/keys.h"
 
 namespace weir::tier {

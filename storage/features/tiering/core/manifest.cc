@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "proto/tier/tier.pb.h"
+#include "proto/tiering/tier.pb.h"
 #include "storage/features/tiering/core/envelope.h"
 
 namespace weir::tier {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/tiering/core/root.h"
 
-#include "proto/tier/tier.pb.h"
+#include "proto/tiering/tier.pb.h"
 #include "storage/features/tiering/core/envelope.h"
 
 namespace weir::tier {

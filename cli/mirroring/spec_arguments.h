@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/mirrors/source/source_settings.h"
+#include "cli/mirroring/source/source_settings.h"
 #include "common/base/error.h"
 #include "proto/admin/mirrors.pb.h"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/mirrors/source/source_settings.h"
+#include "cli/mirroring/source/source_settings.h"
 #include "common/base/error.h"
 
 namespace weir::cli {

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "cli/command/dry_run.h"
-#include "cli/mirrors/commands.h"
-#include "cli/mirrors/mirror_call.h"
-#include "cli/mirrors/mirror_output.h"
+#include "cli/mirroring/commands.h"
+#include "cli/mirroring/mirror_call.h"
+#include "cli/mirroring/mirror_output.h"
 #include "cli/output/progress_bar.h"
 #include "cli/security/security_change.h"
 #include "cli/words/quantity.h"

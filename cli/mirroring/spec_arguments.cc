@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/mirrors/spec_arguments.h"
+#include "cli/mirroring/spec_arguments.h"
 
 #include <chrono>
 #include <iostream>
@@ -8,7 +8,7 @@
 
 #include "cli/command/commands.h"
 #include "cli/connection/secret_input.h"
-#include "cli/mirrors/source/client_config.h"
+#include "cli/mirroring/source/client_config.h"
 #include "cli/output/whole_file.h"
 #include "cli/words/quantity.h"
 

@@ -2,9 +2,9 @@
 // Any bytes as a client's configuration file, and as a PEM file.
 #include <glog/logging.h>
 
-#include "cli/mirrors/source/client_config.h"
-#include "cli/mirrors/source/pem_blocks.h"
-#include "cli/mirrors/source/properties.h"
+#include "cli/mirroring/source/client_config.h"
+#include "cli/mirroring/source/pem_blocks.h"
+#include "cli/mirroring/source/properties.h"
 #include "common/text/utf8.h"
 #include "tests/fuzz/target.h"
 

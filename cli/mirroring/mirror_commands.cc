@@ -7,10 +7,10 @@
 
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
-#include "cli/mirrors/commands.h"
-#include "cli/mirrors/mirror_call.h"
-#include "cli/mirrors/mirror_output.h"
-#include "cli/mirrors/spec_arguments.h"
+#include "cli/mirroring/commands.h"
+#include "cli/mirroring/mirror_call.h"
+#include "cli/mirroring/mirror_output.h"
+#include "cli/mirroring/spec_arguments.h"
 #include "cli/words/joined.h"
 
 namespace weir::cli {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/mirrors/mirror_output.h"
+#include "cli/mirroring/mirror_output.h"
 
 #include <chrono>
 #include <iostream>
@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/mirrors/source/source_settings.h"
+#include "cli/mirroring/source/source_settings.h"
 #include "cli/words/moment.h"
 #include "cli/words/quantity.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/mirrors/source/pem_blocks.h"
+#include "cli/mirroring/source/pem_blocks.h"
 
 #include <algorithm>
 #include <cctype>

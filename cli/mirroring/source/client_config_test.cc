@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/mirrors/source/client_config.h"
+#include "cli/mirroring/source/client_config.h"
 
 #include <gtest/gtest.h>
 
-#include "cli/mirrors/source/pem_blocks.h"
-#include "cli/mirrors/source/properties.h"
+#include "cli/mirroring/source/pem_blocks.h"
+#include "cli/mirroring/source/properties.h"
 
 namespace weir::cli {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/mirrors/source/properties.h"
+#include "cli/mirroring/source/properties.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/mirrors/source/client_config.h"
+#include "cli/mirroring/source/client_config.h"
 
 #include <algorithm>
 #include <initializer_list>
 #include <optional>
 #include <utility>
 
-#include "cli/mirrors/source/properties.h"
+#include "cli/mirroring/source/properties.h"
 #include "common/flags/values.h"
 #include "common/http/url.h"
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/mirrors/source/source_settings.h"
+#include "cli/mirroring/source/source_settings.h"
 
 #include <algorithm>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "cli/mirrors/source/pem_blocks.h"
+#include "cli/mirroring/source/pem_blocks.h"
 #include "cli/output/whole_file.h"
 #include "cli/words/joined.h"
 #include "cli/words/quantity.h"
