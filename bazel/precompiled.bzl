@@ -46,6 +46,9 @@ _ROOTS = {
     "command_headers": ["cli/command/cluster.h"],
 }
 
+# No header in _ROOTS may include these, so a change of one precompiles none of them again.
+_OF_FEATURES = ["common/metadata/mirror.h", "common/metadata/route.h"]
+
 _TOOLCHAIN = attr.label(default = "@bazel_tools//tools/cpp:current_cc_toolchain")
 
 def _compiler(ctx, copts):
@@ -135,6 +138,7 @@ def _precompile_root(ctx, context, root, system, own_headers = []):
     flags += ["-Xclang", "-relocatable-pch", "-Xclang", "-isysroot", "-Xclang", "/proc/self/cwd"]
     flags += ["-D" + define for define in context.defines.to_list()]
     headers = [file for file in context.headers.to_list() if file.extension == "h"]
+    headers = [file for file in headers if own_headers or file.short_path not in _OF_FEATURES]
     lines = ['#include "' + root.short_path + '"']
     _run_compiler(ctx, output, lines, base.copts, flags, headers + own_headers + [base.file])
     return output

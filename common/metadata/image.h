@@ -11,16 +11,20 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/collections/persistent_map.h"
-#include "common/metadata/mirror.h"
 #include "common/metadata/node.h"
 #include "common/metadata/operation.h"
 #include "common/metadata/recent_requests.h"
 #include "common/metadata/remote_log.h"
-#include "common/metadata/route.h"
 #include "common/metadata/topic.h"
 #include "common/security/state.h"
 
 namespace weir::metadata {
+
+// Only their users include mirror.h and route.h, so that a change of one rebuilds little.
+struct Mirror;
+struct MirroredPartition;
+struct MirroredTopic;
+struct Route;
 
 enum class ConfigScope { kCluster, kNode, kTopic, kGroup, kClientMetrics };
 
@@ -101,7 +105,7 @@ struct Image {
   // Invariant: of some of the partitions of those topics.
   PersistentMap<PartitionId, MirroredPartition> mirrored_partitions;
 
-  bool operator==(const Image&) const = default;
+  bool operator==(const Image&) const;
 
   // Null if there is none of that name.
   const Topic* TopicNamed(const std::string& name) const {
@@ -110,10 +114,7 @@ struct Image {
   }
 
   // Whether only a mirror may write to it.
-  bool IsMirrored(const TopicId& topic) const {
-    const MirroredTopic* mirrored = mirrored_topics.Find(topic);
-    return mirrored != nullptr && mirrored->is_read_only();
-  }
+  bool IsMirrored(const TopicId& topic) const;
 
   // Its number of partitions; 0 if there is no such topic.
   int32_t PartitionCount(const TopicId& topic) const {

@@ -7,6 +7,8 @@
 #include "common/metadata/features.h"
 #include "common/metadata/image.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror.h"
+#include "common/metadata/route.h"
 
 namespace weir::metadata {
 namespace {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "common/metadata/image.h"
+#include "common/metadata/mirror.h"
 
 namespace weir::mirror {
 

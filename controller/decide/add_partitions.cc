@@ -3,6 +3,7 @@
 
 #include "common/era/era.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/placement.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/draft.h"

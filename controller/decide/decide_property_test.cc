@@ -9,6 +9,7 @@
 
 #include "common/metadata/apply.h"
 #include "common/metadata/features.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"

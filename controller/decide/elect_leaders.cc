@@ -4,6 +4,7 @@
 
 #include "common/base/concat.h"
 #include "common/era/era.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/placement.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/draft.h"

@@ -8,6 +8,8 @@
 #include "common/era/era.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror.h"
+#include "common/metadata/route.h"
 #include "common/metadata/tiering.h"
 #include "controller/decide/leaderless.h"
 

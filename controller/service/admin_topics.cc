@@ -7,6 +7,8 @@
 
 #include "common/access/security_services.h"
 #include "common/metadata/config_definition.h"
+#include "common/metadata/mirror.h"
+#include "common/metadata/route.h"
 #include "common/metadata/share_config.h"
 #include "common/metadata/topic_config.h"
 #include "common/mirroring/settings.h"

@@ -5,6 +5,7 @@
 #include <google/protobuf/text_format.h>
 #include <gtest/gtest.h>
 
+#include "common/metadata/mirror.h"
 #include "common/metadata/tiering.h"
 #include "controller/features/features.h"
 #include "controller/service/health.h"

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/topic_name.h"
 #include "controller/service/report_entries.h"
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/features.h"
 
+#include "common/metadata/route.h"
 #include "storage/features/mirroring/mirror_features.h"
 #include "storage/features/queues/queues_feature.h"
 #include "storage/features/routes/routes_feature.h"

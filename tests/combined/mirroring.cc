@@ -11,6 +11,7 @@
 #include <tuple>
 #include <vector>
 
+#include "common/metadata/mirror.h"
 #include "proto/admin/mirrors.pb.h"
 #include "tests/combined/audit.h"
 #include "tests/combined/cutover_reports.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a copy contains, and what can be done with it.
+#include "common/metadata/mirror.h"
 #include "proto/admin/queues.pb.h"
 #include "proto/admin/routes.pb.h"
 #include "proto/admin/tiering.pb.h"

@@ -2,6 +2,7 @@
 // Promotions and failovers.
 #include <optional>
 
+#include "common/metadata/mirror.h"
 #include "storage/kafka/schema/offset_for_leader_epoch.h"
 #include "tests/mirroring/mirror_fixture.h"
 

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "common/metadata/mirror.h"
 #include "proto/admin/security.pb.h"
 #include "storage/kafka/schema/alter_share_group_offsets.h"
 #include "storage/kafka/schema/api_versions.h"

@@ -4,6 +4,8 @@
 
 #include "client/driver/admin.h"
 #include "common/era/era.h"
+#include "common/metadata/mirror.h"
+#include "common/metadata/route.h"
 #include "controller/recovery/recovery.h"
 #include "tests/cluster/security_admin.h"
 #include "tests/rolls/written_cluster.h"

@@ -14,6 +14,7 @@
 
 #include "common/edge/methods.h"
 #include "common/metadata/image.h"
+#include "common/metadata/route.h"
 #include "common/records/batch_builder.h"
 #include "proto/admin/routes.pb.h"
 #include "proto/node/routing.pb.h"

@@ -5,6 +5,7 @@
 #include <sstream>
 #include <tuple>
 
+#include "common/metadata/mirror.h"
 #include "controller/service/report_entries.h"
 #include "proto/admin/mirrors.pb.h"
 

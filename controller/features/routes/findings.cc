@@ -4,6 +4,7 @@
 #include <map>
 #include <sstream>
 
+#include "common/metadata/route.h"
 #include "controller/service/report_entries.h"
 
 namespace weir::service {

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "common/access/security_services.h"
+#include "common/metadata/mirror.h"
 #include "common/mirroring/acl_fingerprint.h"
 #include "common/security/admin/messages.h"
 #include "common/security/admin/names.h"

@@ -10,6 +10,7 @@
 
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror.h"
 #include "storage/broker/replicas/partition_state.h"
 
 namespace weir::broker {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/coordinator/core/mirrored_offsets.h"
 
+#include "common/metadata/mirror.h"
 #include "common/metadata/topic_name.h"
 
 namespace weir::coordinator {

@@ -5,6 +5,7 @@
 
 #include "common/codec/reader.h"
 #include "common/codec/writer.h"
+#include "common/metadata/route.h"
 #include "storage/coordinator/core/fold.h"
 
 namespace weir::coordinator::routing {

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <string>
 
+#include "common/metadata/mirror.h"
 #include "storage/coordinator/share/share_fixture.h"
 
 namespace weir::coordinator::share {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/metadata/image.h"
+#include "common/metadata/route.h"
 #include "proto/node/health.pb.h"
 #include "storage/features/routes/assignment.h"
 #include "storage/features/routes/match_budget.h"

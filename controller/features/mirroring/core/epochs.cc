@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/era/era.h"
+#include "common/metadata/mirror.h"
 
 namespace weir::decide {
 

@@ -3,6 +3,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/config_definition.h"
+#include "common/metadata/route.h"
 #include "common/metadata/share_config.h"
 #include "common/metadata/topic_name.h"
 

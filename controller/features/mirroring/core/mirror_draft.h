@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/metadata/mirror.h"
 #include "controller/decide/draft.h"
 #include "controller/features/mirroring/core/commands.h"
 

@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/metadata/mirror.h"
 #include "controller/features/mirroring/core/decisions.h"
 #include "controller/features/tiering/core/metadata_fixture.h"
 

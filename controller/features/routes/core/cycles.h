@@ -6,6 +6,7 @@
 #include <string>
 
 #include "common/metadata/image.h"
+#include "common/metadata/route.h"
 
 namespace weir::decide {
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/host/task.h"
+#include "common/metadata/mirror.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/shard/feature.h"
 

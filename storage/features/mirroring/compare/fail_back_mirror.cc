@@ -13,6 +13,7 @@
 
 #include "common/host/sleep.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/route.h"
 #include "storage/features/mirroring/compare/failback_plan.h"
 #include "storage/features/mirroring/compare/methods.h"
 #include "storage/features/mirroring/compare/open_transactions.h"

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/host/sleep.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/topic_config.h"
 #include "proto/node/mirror_comparison.pb.h"
 

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/metadata/route.h"
 #include "common/metadata/topic_config.h"
 #include "common/records/batch.h"
 #include "storage/features/mirroring/core/control_batches.h"

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "common/metadata/mirror.h"
 #include "storage/shard/ask_controller.h"
 
 namespace weir::mirror {

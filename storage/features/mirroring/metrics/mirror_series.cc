@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "common/metadata/mirror.h"
 #include "common/telemetry/partition_label.h"
 #include "proto/admin/mirrors.pb.h"
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/metrics/mirror_series.h"
+#include "common/metadata/mirror.h"
 
 #include <gtest/gtest.h>
 

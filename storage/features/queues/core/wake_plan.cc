@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "common/metadata/mirror.h"
 #include "common/metadata/share_config.h"
 #include "storage/coordinator/core/fold.h"
 #include "storage/features/queues/core/backlog.h"

@@ -9,6 +9,7 @@
 #include "common/host/sleep.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
+#include "common/metadata/mirror.h"
 #include "common/mirroring/settings.h"
 #include "proto/admin/mirrors.pb.h"
 #include "storage/features/schemas/core/queries.h"

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/metadata/mirror.h"
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/features/statistics/core/group_table.h"
 #include "storage/features/statistics/core/topic_table.h"

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror.h"
 
 namespace weir::statistics {
 namespace {

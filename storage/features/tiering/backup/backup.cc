@@ -6,6 +6,8 @@
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/config_definition.h"
+#include "common/metadata/mirror.h"
+#include "common/metadata/route.h"
 #include "common/metadata/snapshot.h"
 #include "common/metadata/topic_config.h"
 #include "storage/features/tiering/core/envelope.h"

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/route.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::tier {

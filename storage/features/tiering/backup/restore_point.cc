@@ -12,6 +12,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/remote_log_records.h"
+#include "common/metadata/route.h"
 #include "common/metadata/tiering.h"
 #include "storage/coordinator/peers.h"
 #include "storage/partition/proto_ids.h"

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/error_code.h"
+#include "common/metadata/route.h"
 #include "proto/metadata/records.pb.h"
 #include "storage/features/tiering/backup/backup.h"
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/error_code.h"
+#include "common/metadata/mirror.h"
 #include "storage/features/tiering/backup/backup.h"
 
 namespace weir::tier {

@@ -11,6 +11,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/topic_name.h"
 #include "storage/broker/catalog.h"
 #include "storage/features/tiering/backup/backup_objects.h"

@@ -9,6 +9,7 @@
 #include "common/metadata/client_metrics_config.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/topic_config_table.h"
 #include "common/mirroring/settings.h"
 #include "storage/kafka/requests/cluster_view.h"

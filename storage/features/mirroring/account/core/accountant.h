@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/metadata/image.h"
+#include "common/metadata/mirror.h"
 #include "storage/features/mirroring/compare/core/removal.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/groups/core/local_offset.h"

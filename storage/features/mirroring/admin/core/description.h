@@ -10,6 +10,7 @@
 
 #include "common/base/error_code.h"
 #include "common/metadata/image.h"
+#include "common/metadata/mirror.h"
 #include "proto/admin/mirrors.pb.h"
 #include "proto/node/mirroring.pb.h"
 #include "storage/features/mirroring/core/filters.h"

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/metadata/mirror.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::mirror {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/metadata/image.h"
+#include "common/metadata/mirror.h"
 #include "proto/node/mirroring.pb.h"
 
 namespace weir::mirror {

@@ -5,6 +5,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/config_definition.h"
+#include "common/metadata/mirror.h"
 
 namespace weir::mirror {
 namespace {
