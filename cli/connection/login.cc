@@ -56,9 +56,7 @@ Result<std::string> AuthorizationHeader(const Credentials& credentials) {
 }  // namespace
 
 Result<Login> LoadLogin(const Credentials& credentials) {
-  if (auto checked = CheckCredentials(credentials); !checked) {
-    return std::unexpected(checked.error());
-  }
+  RETURN_IF_ERROR(CheckCredentials(credentials));
   Login login{.user = credentials.user};
   if (credentials.uses_tls()) {
     auto loaded = host::LoadClientCredentials({.certificate = credentials.tls_cert,

@@ -54,7 +54,7 @@ Result<DevState> PlanNew(const DevOptions& options, PortsAsked ports) {
     ports = WithConventionalPorts(ports, plan.nodes);
   auto state = PlanAtFreePorts(plan, ports);
   if (!state) return state;
-  if (auto added = RenewWebPorts(ports, *state); !added) return std::unexpected(added.error());
+  RETURN_IF_ERROR(RenewWebPorts(ports, *state));
   if (options.secure) MakeSecure(*state);
   return state;
 }

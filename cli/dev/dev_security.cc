@@ -121,7 +121,7 @@ void AddAuditTopicFlag(DevState& state) {
 }
 
 Result<void> WriteSecurityFiles(const DevState& state, const std::string& folder) {
-  if (auto renewed = RenewCertificates(state, folder); !renewed) return renewed;
+  RETURN_IF_ERROR(RenewCertificates(state, folder));
   const auto token_secret = ReadOrCreateSecret(fs::path(folder) / kTokenSecretFile);
   if (!token_secret) return std::unexpected(token_secret.error());
   const auto password = ReadOrCreateSecret(fs::path(folder) / kPasswordFile);

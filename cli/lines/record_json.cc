@@ -138,8 +138,7 @@ Result<InputRecord> ParseRecordJson(std::string_view line) {
   JsonValue object = JsonValue::parse(line, nullptr, /*allow_exceptions=*/false);
   auto record = KeyAndValueOf(object, kRecordFields);
   if (!record) return record;
-  if (auto read = ReadHeaders(object["headers"], *record); !read)
-    return std::unexpected(read.error());
+  RETURN_IF_ERROR(ReadHeaders(object["headers"], *record));
   record->is_key_encoded = object.contains("decoded_key");
   record->is_value_encoded = object.contains("decoded_value");
   if (const JsonValue& time = object["timestamp_ms"]; !time.is_null()) {

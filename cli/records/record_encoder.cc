@@ -63,8 +63,7 @@ Result<void> RecordEncoder::Encode(InputRecord& record) const {
                     " is not written: it is encoded already; to copy it, name no schema or type, "
                     "and to encode it, remove its decoded_ field");
   }
-  if (auto encoded = EncodeField(key, key_type, "key", record.line, record.key); !encoded)
-    return encoded;
+  RETURN_IF_ERROR(EncodeField(key, key_type, "key", record.line, record.key));
   return EncodeField(value, value_type, "value", record.line, record.value);
 }
 

@@ -83,8 +83,7 @@ Result<RouteRules> ReadRules(const RuleArguments& arguments) {
     if (!added) return std::unexpected(added.error());
   }
   for (const std::string& pattern : arguments.patterns) {
-    if (const auto added = AddRule("", pattern, rules); !added)
-      return std::unexpected(added.error());
+    RETURN_IF_ERROR(AddRule("", pattern, rules));
   }
   if (arguments.file.empty()) return rules;
   const auto added = AddRulesOfFile(arguments.file, rules);

@@ -83,10 +83,10 @@ Result<std::string> AddAssignment(const std::string& word, admin::SchemaSettings
     return Fail(Error::Kind::kInvalid, "write KEY=VALUE, as in compatibility=FULL");
   }
   const std::string key = word.substr(0, equals);
-  if (auto known = CheckSchemaConfigKey(key); !known) return std::unexpected(known.error());
+  RETURN_IF_ERROR(CheckSchemaConfigKey(key));
   const auto value = TextOrFile(word.substr(equals + 1));
   if (!value) return value;
-  if (auto set = SetSchemaSetting(settings, key, *value); !set) return std::unexpected(set.error());
+  RETURN_IF_ERROR(SetSchemaSetting(settings, key, *value));
   return key;
 }
 

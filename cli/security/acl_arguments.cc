@@ -129,9 +129,7 @@ Result<weir::admin::v1::ExplainAccessRequest> ExplainRequestOf(const AclArgument
   if (acls->size() != 1 || acls->front().operation() == Acl::OPERATION_ALL) {
     return Fail(Error::Kind::kInvalid, "explain takes one operation, such as read or write");
   }
-  if (auto one = ParseOneResource(arguments.resources.front()); !one) {
-    return std::unexpected(one.error());
-  }
+  RETURN_IF_ERROR(ParseOneResource(arguments.resources.front()));
   const Acl& asked = acls->front();
   weir::admin::v1::ExplainAccessRequest request;
   request.set_principal(asked.principal());

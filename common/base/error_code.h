@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/return_if_error.h"
+
 namespace weir {
 
 enum class ErrorCode : int16_t {

@@ -113,7 +113,7 @@ Answer<void> CheckField(const FieldDescriptor& field, const Json& value, const s
   const FieldDescriptor& item_field = field.is_map() ? *field.message_type()->map_value() : field;
   for (const auto& item : value.items()) {
     const std::string item_path = path + "[" + Excerpt(item.key(), kQuotedNameBytesMax) + "]";
-    if (auto checked = CheckValue(item_field, item.value(), item_path); !checked) return checked;
+    RETURN_IF_ERROR(CheckValue(item_field, item.value(), item_path));
   }
   return {};
 }
@@ -124,7 +124,7 @@ Answer<void> CheckObject(const Descriptor& type, const Json& object, const std::
     const FieldDescriptor* field = FieldNamed(type, item.key());
     if (field == nullptr) return UnknownField(type, prefix, item.key());
     const std::string path = prefix + field->name();
-    if (auto checked = CheckField(*field, item.value(), path); !checked) return checked;
+    RETURN_IF_ERROR(CheckField(*field, item.value(), path));
     if (field->containing_oneof() == nullptr || item.value().is_null()) continue;
     const auto oneof = static_cast<size_t>(field->containing_oneof()->index());
     if (const FieldDescriptor* other = std::exchange(alternatives[oneof], field)) {

@@ -143,7 +143,7 @@ Answer<void> ValidateClientMetricsConfigKey(std::string_view key) {
 }
 
 Answer<void> ValidateClientMetricsConfig(std::string_view key, std::string_view value) {
-  if (auto known = ValidateClientMetricsConfigKey(key); !known) return known;
+  RETURN_IF_ERROR(ValidateClientMetricsConfigKey(key));
   if (key == kInterval) {
     auto valid = ValidateValue(*FindClientMetricsConfig(key), std::string(key), value);
     // Kafka's code for a number that is out of range.
@@ -156,14 +156,12 @@ Answer<void> ValidateClientMetricsConfig(std::string_view key, std::string_view 
                                                  " bytes, without empty items");
   }
   if (key != kMatch) return {};
-  if (auto selection = ParseMatch(value); !selection) return std::unexpected(selection.error());
+  RETURN_IF_ERROR(ParseMatch(value));
   return {};
 }
 
 Answer<void> ValidateSubscription(const Image& image, const std::string& subscription) {
-  if (auto ready = RequireQueuesLevel(image, "subscriptions to client metrics"); !ready) {
-    return ready;
-  }
+  RETURN_IF_ERROR(RequireQueuesLevel(image, "subscriptions to client metrics"));
   if (subscription.size() > kConfigWordBytesMax) {
     return Refuse(ErrorCode::kInvalidRequest, "the name of a subscription has at most " +
                                                   std::to_string(kConfigWordBytesMax) + " bytes");

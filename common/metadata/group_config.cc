@@ -99,7 +99,7 @@ Answer<void> ValidateGroupConfigKey(std::string_view key) {
 }
 
 Answer<void> ValidateGroupConfig(const Image& image, std::string_view key, std::string_view value) {
-  if (auto known = ValidateGroupConfigKey(key); !known) return known;
+  RETURN_IF_ERROR(ValidateGroupConfigKey(key));
   const GroupConfigDefinition& definition = *FindGroupConfig(key);
   const ConfigDefinition bounded = Bounded(image, definition);
   auto valid = ValidateValue(bounded, "group config " + std::string(key), value);
@@ -113,7 +113,7 @@ Answer<void> ValidateGroupConfig(const Image& image, std::string_view key, std::
 
 Answer<void> ValidateGroupConfigsTogether(const Image& image, const std::string& group) {
   for (const char* protocol : {"consumer", "share", "streams"}) {
-    if (auto valid = ValidateHeartbeat(image, group, protocol); !valid) return valid;
+    RETURN_IF_ERROR(ValidateHeartbeat(image, group, protocol));
   }
   return {};
 }

@@ -75,9 +75,7 @@ Answer<void> ValidateDeadLetterTopicName(const Image& image, std::string_view na
 }
 
 Answer<TopicId> FindDeadLetterTopic(const Image& image, const std::string& name) {
-  if (const auto valid = ValidateDeadLetterTopicName(image, name); !valid) {
-    return std::unexpected(valid.error());
-  }
+  RETURN_IF_ERROR(ValidateDeadLetterTopicName(image, name));
   const std::string opt_in = std::string(kAcceptsDeadLetters) + "=true";
   const TopicId* id = image.topic_ids.Find(name);
   if (id == nullptr) {

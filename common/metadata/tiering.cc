@@ -98,7 +98,7 @@ ProducerId FirstProducerId(const Image& image) {
 }
 
 Answer<void> RequireRestorable(const Image& image) {
-  if (auto allowed = RequireTieringLevel(image, "a restore"); !allowed) return allowed;
+  RETURN_IF_ERROR(RequireTieringLevel(image, "a restore"));
   if (image.bucket.origin.is_nil()) return RequireBuckets(image, "a restore");
   return Refuse(
       ErrorCode::kPolicyViolation,
@@ -132,7 +132,7 @@ Answer<void> ValidateTiering(const Image& image, const TopicId& topic) {
     return Refuse(ErrorCode::kInvalidConfig,
                   "an internal topic cannot be tiered: leave remote.storage.enable at false");
   }
-  if (auto valid = ValidateLocalLimits(image, topic, "bytes"); !valid) return valid;
+  RETURN_IF_ERROR(ValidateLocalLimits(image, topic, "bytes"));
   return ValidateLocalLimits(image, topic, "ms");
 }
 

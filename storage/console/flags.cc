@@ -108,7 +108,7 @@ Result<Config> ReadFlags(const flags::Loaded& loaded,
   AddHostName(config.listen, config);
   for (const host::Endpoint& endpoint : own_endpoints) AddHostName(endpoint, config);
   config.is_read_only = ValueOf(loaded, "console_read_only") == "true";
-  if (auto oidc = ReadOidc(loaded, config); !oidc) return std::unexpected(oidc.error());
+  RETURN_IF_ERROR(ReadOidc(loaded, config));
   return config;
 }
 

@@ -67,7 +67,7 @@ host::Task<Result<void>> TransactionIndexes::Extend(std::vector<SegmentPointer> 
     const uint64_t position = index.entry_bytes();
     const auto first = std::ranges::lower_bound(entries, base, {}, &AbortedTransaction::marker);
     std::string bytes = index.Extend(std::span(first, entries.end()), limit);
-    if (auto wrote = co_await Write(base, position, std::move(bytes)); !wrote) co_return wrote;
+    CO_RETURN_IF_ERROR(co_await Write(base, position, std::move(bytes)));
   }
   for (auto& [base, index] : extended) by_base_[base] = std::move(index);
   from_ = from;
@@ -147,7 +147,7 @@ host::Task<Result<void>> TransactionIndexes::FinishReplace(Offset base, Offset e
   if (first == behind) co_return Result<void>();
   TransactionIndex index;
   std::string bytes = index.Extend(entries, std::prev(behind)->second.end());
-  if (auto wrote = co_await Write(base, 0, std::move(bytes)); !wrote) co_return wrote;
+  CO_RETURN_IF_ERROR(co_await Write(base, 0, std::move(bytes)));
   by_base_.erase(first, behind);
   by_base_.emplace(base, std::move(index));
   ++generation_;

@@ -51,7 +51,7 @@ host::Methods FeatureList::InternalMethods() const {
 
 Result<void> FeatureList::Listen() const {
   for (const auto& feature : features_) {
-    if (auto listening = feature->Listen(); !listening) return listening;
+    RETURN_IF_ERROR(feature->Listen());
   }
   return {};
 }

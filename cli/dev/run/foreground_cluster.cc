@@ -85,7 +85,7 @@ Result<void> AdoptController(const DevState& old, DevState& state) {
 
 Result<DevState> PlanRun(const RunOptions& options) {
   const std::string folder = options.dev.absolute_folder();
-  if (auto created = CreateDevFolder(folder); !created) return std::unexpected(created.error());
+  RETURN_IF_ERROR(CreateDevFolder(folder));
   const auto old = LoadDevState(folder);
   std::error_code ignored;
   if (!old && (old.error().kind != Error::Kind::kNotFound ||
@@ -108,8 +108,7 @@ Result<DevState> PlanRun(const RunOptions& options) {
   if (!options.listen.empty())
     state->processes.back().SetKafka(std::string(kLoopback) + PortSuffixOf(options.listen));
   if (!old) return state;
-  if (auto adopted = AdoptController(*old, *state); !adopted)
-    return std::unexpected(adopted.error());
+  RETURN_IF_ERROR(AdoptController(*old, *state));
   return state;
 }
 

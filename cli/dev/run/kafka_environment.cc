@@ -79,7 +79,7 @@ Result<void> TakeListeners(Variables& variables, KafkaEnvironment& read) {
   for (NamedValues* each : {&listeners, &advertised}) {
     std::erase_if(*each,
                   [&](const auto& one) { return ValueNamed(of_quorum, one.first) != nullptr; });
-    if (auto valid = CheckListeners(*each, protocols); !valid) return valid;
+    RETURN_IF_ERROR(CheckListeners(*each, protocols));
   }
   if (listeners.empty()) {
     if (advertised.empty()) advertised = {{"PLAINTEXT", "localhost:9092"}};
@@ -104,7 +104,7 @@ std::string SettingNameOf(const std::string& variable) {
 
 Result<KafkaEnvironment> ReadKafkaEnvironment(Variables variables) {
   KafkaEnvironment read;
-  if (auto taken = TakeListeners(variables, read); !taken) return std::unexpected(taken.error());
+  RETURN_IF_ERROR(TakeListeners(variables, read));
   auto directories = TakeList(variables, "KAFKA_LOG_DIRS");
   if (directories.empty()) directories = TakeList(variables, "KAFKA_LOG_DIR");
   if (!directories.empty()) read.log_directory = directories.front();

@@ -185,9 +185,7 @@ Result<ClientConfig> ParseClientConfig(std::string_view text) {
   ClientConfig config;
   config.settings.bootstrap_servers =
       ValueOf(*properties, {"bootstrap.servers", "metadata.broker.list"});
-  if (auto read = ReadProtocolKeys(*properties, config); !read) {
-    return std::unexpected(read.error());
-  }
+  RETURN_IF_ERROR(ReadProtocolKeys(*properties, config));
   ReadRegistryKeys(*properties, config.settings);
   if (properties->contains("config.providers")) DropProvidedSecrets(config);
   return config;

@@ -81,8 +81,8 @@ std::unexpected<Refusal> ForPeer(const Refusal& refusal) {
 }  // namespace
 
 Result<void> Validate(const security::AuthenticationSettings& settings) {
-  if (auto valid = ValidateMechanisms(settings); !valid) return valid;
-  if (auto valid = ValidateOAuth(settings.oauth); !valid) return valid;
+  RETURN_IF_ERROR(ValidateMechanisms(settings));
+  RETURN_IF_ERROR(ValidateOAuth(settings.oauth));
   if (auto rules = security::CertificateRules::Parse(settings.certificate_rules); !rules) {
     return std::unexpected(rules.error().While("--ssl_principal_mapping_rules"));
   }

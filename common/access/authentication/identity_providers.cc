@@ -133,12 +133,8 @@ class SystemProviders final : public IdentityProviders {
 Result<std::shared_ptr<IdentityProviders>> MakeIdentityProviders(
     const security::AuthenticationSettings& settings) {
   auto providers = std::make_shared<SystemProviders>();
-  if (auto opened = providers->OpenKeytab(settings.kerberos); !opened) {
-    return std::unexpected(opened.error());
-  }
-  if (auto following = providers->FollowIssuer(settings.oauth); !following) {
-    return std::unexpected(following.error());
-  }
+  RETURN_IF_ERROR(providers->OpenKeytab(settings.kerberos));
+  RETURN_IF_ERROR(providers->FollowIssuer(settings.oauth));
   return providers;
 }
 

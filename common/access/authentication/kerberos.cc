@@ -104,7 +104,7 @@ class MitAcceptor final : public KerberosAcceptor {
   }
 
   Answer<Step> AcceptTicket(std::string token) {
-    if (auto acquired = AcquireKeys(); !acquired) return std::unexpected(acquired.error());
+    RETURN_IF_ERROR(AcquireKeys());
     OM_uint32 minor = 0;
     OM_uint32 flags = 0;
     gss_buffer_desc input = InputOf(token);

@@ -40,7 +40,7 @@ bool EndsWithinLine(int fd) {
 Result<void> AppendSynced(int fd, const std::vector<std::string>& lines) {
   std::string text = EndsWithinLine(fd) ? "\n" : "";
   for (const std::string& line : lines) text.append(line).push_back('\n');
-  if (auto written = WriteAll(fd, text); !written) return written;
+  RETURN_IF_ERROR(WriteAll(fd, text));
   // A pipe or a terminal cannot be synced.
   if (fdatasync(fd) != 0 && errno != EINVAL) return LastError();
   return {};
@@ -52,7 +52,7 @@ Result<void> AppendLines(const std::string& path, const std::vector<std::string>
   if (path == "stderr") {
     // One write for each, so that lines of the service's log fall only between them.
     for (const std::string& line : lines) {
-      if (auto written = WriteAll(STDERR_FILENO, line + "\n"); !written) return written;
+      RETURN_IF_ERROR(WriteAll(STDERR_FILENO, line + "\n"));
     }
     return {};
   }

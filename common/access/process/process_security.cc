@@ -141,7 +141,7 @@ Result<std::unique_ptr<ProcessSecurity>> ProcessSecurity::Open(host::Host host,
     if (!secret) return std::unexpected(secret.error());
     authentication.delegation_tokens.secret = *std::move(secret);
   }
-  if (auto valid = Validate(authentication); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(Validate(authentication));
   auto providers = MakeIdentityProviders(authentication);
   if (!providers) return std::unexpected(providers.error());
   const std::string& audit_path = settings.audit.path;

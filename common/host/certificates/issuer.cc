@@ -220,7 +220,7 @@ CertificateDescription DescriptionOf(X509* certificate) {
 }  // namespace
 
 Result<CertifiedKey> CreateAuthority(std::string_view cluster, Validity validity) {
-  if (auto valid = CheckClusterName(cluster); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(CheckClusterName(cluster));
   return Certify(nullptr,
                  {{NID_organizationName, std::string(cluster)},
                   {NID_organizationalUnitName, std::string(kAuthorityUnit)}},
@@ -233,7 +233,7 @@ Result<CertifiedKey> IssueProcessCertificate(const CertifiedKey& authority,
                                              const security::ProcessIdentity& process,
                                              const std::vector<std::string>& hosts,
                                              Validity validity) {
-  if (auto valid = CheckClusterName(process.cluster); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(CheckClusterName(process.cluster));
   if (process.id.value_or(0) < 0) return Fail(Error::Kind::kInvalid, "an id cannot be negative");
   std::string names = "URI:" + security::UriOf(process);
   for (const std::string& host : hosts) {
@@ -272,8 +272,7 @@ Result<std::string> Revoke(const CertifiedKey& authority, std::string_view earli
   X509_CRL* list = owned->get();
   const Owned<ASN1_TIME, ASN1_TIME_free> time(ASN1_TIME_set(nullptr, now.ms / 1000));
   for (const std::string& pem : certificates) {
-    if (auto added = AddRevoked(list, pem, *signer, time.get()); !added)
-      return std::unexpected(added.error());
+    RETURN_IF_ERROR(AddRevoked(list, pem, *signer, time.get()));
   }
   const X509* issuer = signer->certificate.get();
   const bool is_signed = X509_CRL_set_version(list, X509_CRL_VERSION_2) == 1 &&

@@ -110,7 +110,7 @@ Result<CertificateRules> CertificateRules::Parse(std::string_view text) {
     }
     if (keyword.empty()) {
       rule->pattern = std::make_unique<RE2>(pattern, RE2::Quiet);
-      if (auto valid = CheckPattern(*rule->pattern); !valid) return std::unexpected(valid.error());
+      RETURN_IF_ERROR(CheckPattern(*rule->pattern));
     }
     parsed.rules_.push_back(std::move(rule));
   }
@@ -175,7 +175,7 @@ Result<KerberosRules> KerberosRules::Parse(std::string_view text) {
     rule->is_global = !global.empty();
     for (const RE2* each : {rule->filter.get(), rule->pattern.get()}) {
       if (each == nullptr) continue;
-      if (auto valid = CheckPattern(*each); !valid) return std::unexpected(valid.error());
+      RETURN_IF_ERROR(CheckPattern(*each));
     }
     parsed.rules_.push_back(std::move(rule));
   }

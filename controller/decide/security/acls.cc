@@ -24,13 +24,9 @@ Answer<void> CheckNamedCount(size_t count, const std::string& things) {
 }  // namespace
 
 Answer<Outcome> AddChange(Draft& draft, const CreateAcls& change) {
-  if (auto fits = CheckNamedCount(change.acls.size(), "ACLs"); !fits) {
-    return std::unexpected(fits.error());
-  }
+  RETURN_IF_ERROR(CheckNamedCount(change.acls.size(), "ACLs"));
   for (const security::Acl& acl : change.acls) {
-    if (auto valid = security::ValidateForStorage(acl); !valid) {
-      return std::unexpected(valid.error());
-    }
+    RETURN_IF_ERROR(security::ValidateForStorage(acl));
     if (acl.resource_type == security::ResourceType::kSubject) {
       const auto level =
           metadata::RequireLevel(draft.image(), metadata::kSchemasLevel, "ACLs on subjects");
@@ -46,9 +42,7 @@ Answer<Outcome> AddChange(Draft& draft, const CreateAcls& change) {
 }
 
 Answer<Outcome> AddChange(Draft& draft, const DeleteAcls& change) {
-  if (auto fits = CheckNamedCount(change.filters.size(), "filters"); !fits) {
-    return std::unexpected(fits.error());
-  }
+  RETURN_IF_ERROR(CheckNamedCount(change.filters.size(), "filters"));
   const auto scans = static_cast<size_t>(
       std::ranges::count_if(change.filters, std::not_fn(security::NamesOneResource)));
   if (scans * draft.image().security.acls.size() > kScannedAclsMax) {

@@ -14,9 +14,7 @@ Answer<Outcome> AddChange(Draft& draft, const UpdateQuota& change) {
   // As in Kafka, removing a quota that is not set is no error.
   for (const security::QuotaType type : change.remove) values.erase(type);
   for (const auto& [type, value] : change.set) {
-    if (auto valid = security::ValidateQuotaValue(type, value); !valid) {
-      return std::unexpected(valid.error());
-    }
+    RETURN_IF_ERROR(security::ValidateQuotaValue(type, value));
     values[type] = value;
   }
   if (values == before) return Decided{};

@@ -25,9 +25,7 @@ std::unexpected<Refusal> RefuseUnknownRole(const std::string& name) {
 Answer<Outcome> StoreRole(Draft& draft, const std::string& name, std::set<std::string> members,
                           const std::vector<std::string>& added) {
   for (const std::string& member : added) {
-    if (auto valid = security::ValidateMember(member); !valid) {
-      return std::unexpected(valid.error());
-    }
+    RETURN_IF_ERROR(security::ValidateMember(member));
     members.insert(member);
     if (members.size() > kRoleMembersMax)
       return RefuseOverLimit("a role", kRoleMembersMax, "members");
@@ -41,9 +39,7 @@ Answer<Outcome> StoreRole(Draft& draft, const std::string& name, std::set<std::s
 }  // namespace
 
 Answer<Outcome> AddChange(Draft& draft, const CreateRole& change) {
-  if (auto valid = security::ValidateRoleName(change.name); !valid) {
-    return std::unexpected(valid.error());
-  }
+  RETURN_IF_ERROR(security::ValidateRoleName(change.name));
   const auto& roles = draft.image().security.roles;
   if (roles.Contains(change.name)) {
     return Refuse(ErrorCode::kDuplicateResource,

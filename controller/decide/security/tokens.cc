@@ -56,15 +56,11 @@ Answer<Outcome> AddChange(Draft& draft, const CreateToken& change, WallTime now)
     return Refuse(ErrorCode::kInvalidRequest,
                   "a delegation token needs a new id, and a period and lifetime greater than 0");
   }
-  if (auto valid = security::ValidateMember(change.token.owner); !valid) {
-    return std::unexpected(valid.error());
-  }
+  RETURN_IF_ERROR(security::ValidateMember(change.token.owner));
   if (IsRequesterDeleted(state, change)) {
     return Refuse(ErrorCode::kDelegationTokenRequestNotAllowed, "the requester has been deleted");
   }
-  if (auto fits = CheckTokenLimits(state, change.token.requester); !fits) {
-    return std::unexpected(fits.error());
-  }
+  RETURN_IF_ERROR(CheckTokenLimits(state, change.token.requester));
   DelegationToken token = change.token;
   token.issued_at = now;
   token.renewable_until = Later(now, change.lifetime_ms);

@@ -41,9 +41,9 @@ Answer<void> CheckCredential(const ScramCredential& credential) {
 }
 
 Answer<void> CheckCredentials(const std::string& name, const ScramCredentials& credentials) {
-  if (auto valid = security::ValidateUserName(name); !valid) return valid;
+  RETURN_IF_ERROR(security::ValidateUserName(name));
   for (const auto& [mechanism, credential] : credentials) {
-    if (auto valid = CheckCredential(credential); !valid) return valid;
+    RETURN_IF_ERROR(CheckCredential(credential));
   }
   return {};
 }
@@ -110,9 +110,7 @@ Answer<ScramCredential> Rotate(const ScramCredential& current, ScramCredential n
 }  // namespace
 
 Answer<Outcome> AddChange(Draft& draft, const CreateUser& change) {
-  if (auto valid = CheckCredentials(change.name, change.credentials); !valid) {
-    return std::unexpected(valid.error());
-  }
+  RETURN_IF_ERROR(CheckCredentials(change.name, change.credentials));
   if (FindUser(draft, change.name) != nullptr) {
     return Refuse(ErrorCode::kDuplicateResource,
                   "user " + Quoted(change.name) +
@@ -124,9 +122,7 @@ Answer<Outcome> AddChange(Draft& draft, const CreateUser& change) {
 Answer<Outcome> AddChange(Draft& draft, const SetPassword& change) {
   const User* user = FindUser(draft, change.name);
   if (user == nullptr) return RefuseUnknownUser(change.name);
-  if (auto valid = CheckCredentials(change.name, change.credentials); !valid) {
-    return std::unexpected(valid.error());
-  }
+  RETURN_IF_ERROR(CheckCredentials(change.name, change.credentials));
   if (!change.keeps_previous)
     return ReplaceCredentials(draft, change.name, *user, change.credentials);
   // No mechanism is added: it would accept only one of the two passwords.
@@ -148,9 +144,7 @@ Answer<Outcome> AddChange(Draft& draft, const RetirePassword& change) {
 }
 
 Answer<Outcome> AddChange(Draft& draft, const UpdateCredentials& change) {
-  if (auto valid = CheckCredentials(change.name, change.set); !valid) {
-    return std::unexpected(valid.error());
-  }
+  RETURN_IF_ERROR(CheckCredentials(change.name, change.set));
   if (change.set.empty() && change.remove.empty()) {
     return Refuse(ErrorCode::kInvalidRequest, "name a credential to set or to remove");
   }

@@ -53,7 +53,7 @@ Answer<void> DirectoryMoves::Request(const PartitionId& id, const DirectoryId& d
   const auto wanted = wanted_.find(id);
   const bool is_repeated = wanted != wanted_.end() && wanted->second == target;
   if (target != source && !is_repeated) {
-    if (auto checked = CheckMove(environment_.partitions, id, *target); !checked) return checked;
+    RETURN_IF_ERROR(CheckMove(environment_.partitions, id, *target));
   }
   wanted_[id] = target;
   const auto move = moves_.find(id);

@@ -115,9 +115,7 @@ Answer<LoadedState> GroupProgress::Run(const LoadState& load) {
 }
 
 Answer<Done> GroupProgress::Run(const WriteState& write) {
-  if (auto is_writer = CheckWriter(write.partition, write.writer); !is_writer) {
-    return std::unexpected(is_writer.error());
-  }
+  RETURN_IF_ERROR(CheckWriter(write.partition, write.writer));
   Checkpoint checkpoint = CheckpointOf(write.partition);
   if (write.progress) {
     const bool is_repeated = write.sequence <= checkpoint.sequence;
@@ -267,7 +265,7 @@ Answer<group::Verdicts> GroupProgress::Run(const DeleteOffsets& erase) {
     }
     verdicts.push_back(verdict->second);
   }
-  if (auto fits = CheckPartitionCount(id_, all.size()); !fits) return std::unexpected(fits.error());
+  RETURN_IF_ERROR(CheckPartitionCount(id_, all.size()));
   for (const PartitionId& partition : all) Reset(partition, std::nullopt);
   for (const auto& [topic, verdict] : by_topic) {
     if (stored_.topics.Contains(topic)) turn_.Write(TopicRecord(id_, topic, /*is_read=*/false));

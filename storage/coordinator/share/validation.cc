@@ -52,11 +52,11 @@ Answer<void> Validate(const metadata::Image&, const std::string& id, const Heart
 }
 
 Answer<void> Validate(const metadata::Image& image, const std::string& id, const LoadState& load) {
-  if (auto valid = CheckGroupId(id); !valid) return valid;
+  RETURN_IF_ERROR(CheckGroupId(id));
   if (load.writer.leader_epoch < LeaderEpoch(0) || load.first_page < 0) {
     return Invalid("the leader epoch and the first page must not be negative");
   }
-  if (auto known = CheckPartition(image, load.partition); !known) return known;
+  RETURN_IF_ERROR(CheckPartition(image, load.partition));
   // The stored writer fences earlier ones too, but only until the group is deleted.
   if (load.writer.leader_epoch < image.partitions.Find(load.partition)->leader_epoch) {
     return Refuse(ErrorCode::kFencedLeaderEpoch, "the partition is in a later leader epoch");
@@ -87,7 +87,7 @@ Answer<void> Validate(const metadata::Image&, const std::string& id, const Descr
 }
 
 Answer<void> Validate(const metadata::Image&, const std::string& id, const AlterOffsets& alter) {
-  if (auto valid = CheckGroupId(id); !valid) return valid;
+  RETURN_IF_ERROR(CheckGroupId(id));
   return CheckPartitionCount(id, alter.offsets.size());
 }
 
@@ -97,7 +97,7 @@ Answer<void> Validate(const metadata::Image&, const std::string& id, const Delet
 
 Answer<void> Validate(const metadata::Image& image, const std::string& id,
                       const CopyOffsets& command) {
-  if (auto valid = CheckGroupId(id); !valid) return valid;
+  RETURN_IF_ERROR(CheckGroupId(id));
   const auto is_copied = [&](const MirroredOffsets::Entry& entry) {
     return Concerns(image, command.copy, entry.partition);
   };

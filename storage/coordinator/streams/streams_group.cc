@@ -85,7 +85,7 @@ Answer<void> StreamsGroup::CheckKnown(group::Turn& turn, const group::Claim& cla
 }
 
 Answer<void> StreamsGroup::CheckEpoch(group::Turn& turn, const Heartbeat& heartbeat) const {
-  if (auto known = CheckKnown(turn, heartbeat.claim); !known) return known;
+  RETURN_IF_ERROR(CheckKnown(turn, heartbeat.claim));
   const Assignment& its = At(In(turn).assignments, heartbeat.claim.member);
   if (heartbeat.claim.epoch == its.epoch) return {};
   const auto is_held = [&](const auto& task) {
@@ -100,7 +100,7 @@ Answer<void> StreamsGroup::CheckEpoch(group::Turn& turn, const Heartbeat& heartb
 }
 
 Answer<void> StreamsGroup::CheckReport(group::Turn& turn, const Heartbeat& heartbeat) {
-  if (auto current = CheckEpoch(turn, heartbeat); !current) return current;
+  RETURN_IF_ERROR(CheckEpoch(turn, heartbeat));
   const MemberId& member = heartbeat.claim.member;
   if (heartbeat.process && heartbeat.process != At(In(turn).members, member).process) {
     return Refuse(ErrorCode::kInvalidRequest, "a member changes its process id only when it joins");
@@ -147,7 +147,7 @@ Answer<void> StreamsGroup::Join(group::Turn& turn, const Heartbeat& heartbeat) {
   if (!known && !predecessor && stored.members.size() >= config_.members_max) {
     return group::RefuseCrowd(config_.members_max);
   }
-  if (auto fits = CheckTopology(stored, *heartbeat.topology); !fits) return fits;
+  RETURN_IF_ERROR(CheckTopology(stored, *heartbeat.topology));
 
   const Topology* topology = stored.topology.value.get();
   if (topology == nullptr || (stored.members.empty() && *topology != *heartbeat.topology)) {
@@ -258,7 +258,7 @@ void StreamsGroup::AddEndpoints(group::Turn& turn, int32_t known_epoch, Reconcil
 
 Answer<Reconciled> StreamsGroup::Leave(group::Turn& turn, const Heartbeat& heartbeat) {
   const group::Claim& claim = heartbeat.claim;
-  if (auto known = CheckKnown(turn, claim); !known) return std::unexpected(known.error());
+  RETURN_IF_ERROR(CheckKnown(turn, claim));
   if (heartbeat.shuts_down_application && !shutdown_requester_) shutdown_requester_ = claim.member;
   if (claim.epoch == group::kAwayEpoch) {
     const Assignment away{.epoch = group::kAwayEpoch,
@@ -299,7 +299,7 @@ Answer<void> StreamsGroup::MayCommit(group::Turn& turn, const group::Commit& com
   const group::Claim& claim = commit.claim;
   const GroupState& stored = In(turn);
   if (claim.epoch < 0 && stored.members.empty()) return {};
-  if (auto known = CheckKnown(turn, claim); !known) return known;
+  RETURN_IF_ERROR(CheckKnown(turn, claim));
   if (!commit.knows_member_epochs) {
     return Refuse(ErrorCode::kUnsupportedVersion,
                   "a member of a streams group commits with OffsetCommit version 9 or later");
@@ -315,7 +315,7 @@ Answer<void> StreamsGroup::MayCommit(group::Turn& turn, const group::Commit& com
 
 Answer<void> StreamsGroup::MayFetch(group::Turn& turn, const group::Claim& claim) const {
   if (claim.epoch < 0 && claim.member.empty()) return {};
-  if (auto known = CheckKnown(turn, claim); !known) return known;
+  RETURN_IF_ERROR(CheckKnown(turn, claim));
   if (At(In(turn).assignments, claim.member).epoch != claim.epoch) return RefuseStaleEpoch();
   return {};
 }

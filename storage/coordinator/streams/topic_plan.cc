@@ -136,8 +136,7 @@ Planned<Counts> CountsOf(const Topology& topology, const metadata::Image& image)
   DeriveRepartitionCounts(topology, *counts);
   for (const Subtopology& each : topology.subtopologies | std::views::values) {
     for (const TopicNames& group : each.copartition_groups) {
-      if (auto fits = Copartition(each, group, *counts); !fits)
-        return std::unexpected(fits.error());
+      RETURN_IF_ERROR(Copartition(each, group, *counts));
     }
   }
   for (const Subtopology& each : topology.subtopologies | std::views::values) {
@@ -223,10 +222,10 @@ Answer<void> ValidateTopology(const Topology& topology) {
   if (topology.epoch < 0) {
     return Refuse(ErrorCode::kStreamsInvalidTopologyEpoch, "a topology epoch is 0 or more");
   }
-  if (auto valid = ValidateTopicNames(topology); !valid) return valid;
+  RETURN_IF_ERROR(ValidateTopicNames(topology));
   Counts counts;
   for (const auto& [id, each] : topology.subtopologies) {
-    if (auto valid = ValidateSubtopology(each); !valid) return valid;
+    RETURN_IF_ERROR(ValidateSubtopology(each));
     if (each.sources.empty() && each.repartition_sources.empty() && !each.changelogs.empty()) {
       return RefuseTopology("subtopology " + Excerpt(id, kSubtopologyIdBytesMax) +
                             " has changelogs, but reads no topic");

@@ -31,7 +31,7 @@ Answer<void> ValidateJoin(const Heartbeat& heartbeat) {
 
 Answer<void> Validate(const metadata::Image& image, const std::string& group,
                       const Heartbeat& heartbeat) {
-  if (auto ready = metadata::RequireQueuesLevel(image, "streams groups"); !ready) return ready;
+  RETURN_IF_ERROR(metadata::RequireQueuesLevel(image, "streams groups"));
   const group::Claim& claim = heartbeat.claim;
   if (group.empty()) return RefuseRequest("the application.id must not be empty");
   if (claim.member.empty() || claim.member.size() > kMemberIdBytesMax) {

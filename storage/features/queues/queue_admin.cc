@@ -137,9 +137,7 @@ host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller
 
 host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
                                                             v1::ListQueuesRequest request) {
-  if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
-    co_return std::unexpected(known.error());
-  }
+  CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
   v1::ListQueuesResponse page;
   // There are none, and older nodes could not say so.
   if (!metadata::RequireQueuesLevel(core_.image(), "queues")) co_return page;
@@ -264,15 +262,10 @@ Answer<node::v1::NodeRedriveRequest> QueueAdmin::PlanRedriveCall(
                   "the queue has no dead-letter topic: its errors.deadletterqueue.topic.name is "
                   "empty");
   }
-  if (auto allowed = AuthorizeTopic(caller, v1::Queues::kRedriveQueue, Operation::kRead, name);
-      !allowed) {
-    return std::unexpected(allowed.error());
-  }
+  RETURN_IF_ERROR(AuthorizeTopic(caller, v1::Queues::kRedriveQueue, Operation::kRead, name));
   const auto topic = storage::FindTopic(image, name);
   if (!topic) return std::unexpected(topic.error());
-  if (auto valid = CheckRedrive(request, image.PartitionCount(topic->id)); !valid) {
-    return std::unexpected(valid.error());
-  }
+  RETURN_IF_ERROR(CheckRedrive(request, image.PartitionCount(topic->id)));
   node::v1::NodeRedriveRequest call;
   call.set_group_id(group);
   call.set_dead_letter_topic_id(topic->id.ToBytes());

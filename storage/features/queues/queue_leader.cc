@@ -23,7 +23,7 @@ struct Holder {
 };
 
 Answer<Holder> HolderOf(const node::v1::Receiver& receiver) {
-  if (auto valid = CheckGroupId(receiver.group_id()); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(CheckGroupId(receiver.group_id()));
   const auto id = ReceiverId::FromBytes(receiver.id());
   const auto topic = TopicId::FromBytes(receiver.topic_id());
   if (!id || !topic) {
@@ -218,9 +218,7 @@ host::Task<Answer<admin::v1::AcknowledgeRecordsResponse>> QueueLeader::Acknowled
 
 host::Task<Answer<admin::v1::PurgeQueueResponse>> QueueLeader::Purge(
     host::Caller /*caller*/, node::v1::LeaderPurgeRequest request) {
-  if (auto valid = CheckGroupId(request.group_id()); !valid) {
-    co_return std::unexpected(valid.error());
-  }
+  CO_RETURN_IF_ERROR(CheckGroupId(request.group_id()));
   std::vector<host::Task<Answer<int64_t>>> calls;
   for (const auto& each : request.partitions()) {
     const coordinator::TopicPartition name{each.topic(), each.partition()};

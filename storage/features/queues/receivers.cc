@@ -241,7 +241,7 @@ host::Task<Answer<ReceiveRecordsResponse>> ReceiveRecords(storage::InternalClien
   const Instant deadline = client.host().clock.Now() + std::chrono::milliseconds(request.wait_ms());
   const auto group = GroupNamed(client.image(), request.name());
   if (!group) co_return std::unexpected(group.error());
-  if (auto valid = CheckLimits(request); !valid) co_return std::unexpected(valid.error());
+  CO_RETURN_IF_ERROR(CheckLimits(request));
   const auto slot = client.reads().Acquire();
   if (!slot) {
     co_return Refuse(slot.error().code, "too many calls are receiving at this node; try again");

@@ -379,9 +379,7 @@ class Redriver::Call {
 host::Task<Answer<node::v1::NodeRedriveResponse>> Redriver::Redrive(
     host::Caller /*caller*/, node::v1::NodeRedriveRequest request) {
   const std::string& queue = request.group_id();
-  if (auto valid = CheckGroupId(RedriveGroupOf(queue)); !valid) {
-    co_return std::unexpected(valid.error());
-  }
+  CO_RETURN_IF_ERROR(CheckGroupId(RedriveGroupOf(queue)));
   const auto id = TopicId::FromBytes(request.dead_letter_topic_id());
   const metadata::Topic* topic = id ? client_.image().topics.Find(*id) : nullptr;
   if (topic == nullptr) {

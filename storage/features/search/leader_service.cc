@@ -109,7 +109,7 @@ class LeaderScan {
       if (!fetched) co_return std::unexpected(fetched.error());
       // The read budget had no memory in time, or the download takes until the next call.
       if (fetched->next <= read->from) break;
-      if (auto consumed = co_await Consume(scan, *fetched); !consumed) co_return consumed;
+      CO_RETURN_IF_ERROR(co_await Consume(scan, *fetched));
     }
     co_return Answer<void>();
   }

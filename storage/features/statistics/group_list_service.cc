@@ -144,9 +144,7 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
     host::Caller caller, admin::v1::ListGroupStatisticsRequest request) {
   const auto paging = ParseGroupPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
-    co_return std::unexpected(known.error());
-  }
+  CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
   const bool names_topic = !request.topic().empty();
   TopicReaders readers;
   if (names_topic) {

@@ -37,7 +37,7 @@ Totals TotalsOf(const storage::ShardCore& shard) {
 
 Answer<std::vector<NodeId>> RequestedNodes(const metadata::Image& image,
                                            const admin::v1::GetHistoryRequest& request) {
-  if (auto known = storage::CheckHasMetadata(image); !known) return std::unexpected(known.error());
+  RETURN_IF_ERROR(storage::CheckHasMetadata(image));
   std::vector<NodeId> nodes;
   for (const auto& [id, node] : image.nodes) {
     if (!request.has_node_id() || request.node_id() == id.value()) nodes.push_back(id);

@@ -30,9 +30,7 @@ host::Task<Answer<admin::v1::GetGroupLagResponse>> LagService::GetGroupLag(
   }
   const auto paging = ParseLagPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
-    co_return std::unexpected(known.error());
-  }
+  CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
   const std::string id = request.name().substr(kGroupPrefix.size());
   const auto group = co_await DescribeGroup(core_.peers, id, kCoordinatorTimeout);
   if (!group) co_return std::unexpected(group.error());

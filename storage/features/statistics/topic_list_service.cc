@@ -41,9 +41,7 @@ host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> TopicListService::Lis
     host::Caller caller, admin::v1::ListTopicStatisticsRequest request) {
   const auto paging = ParseTopicPaging(request);
   if (!paging) co_return std::unexpected(paging.error());
-  if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
-    co_return std::unexpected(known.error());
-  }
+  CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
   const auto survey = co_await survey_.Get();
   // The rows point into this copy.
   const metadata::Image image = core_.image();

@@ -72,7 +72,7 @@ Answer<void> Connector::Prepare() {
     return Refuse(ErrorCode::kNetworkException, "this process cannot connect to other clusters");
   }
   if (config_.login) {
-    if (auto valid = ValidateLogin(*config_.login); !valid) return valid;
+    RETURN_IF_ERROR(ValidateLogin(*config_.login));
   }
   if (!config_.tls || tls_) return {};
   auto tls = host_.outbound->NewTlsConnector(*config_.tls);

@@ -98,7 +98,7 @@ host::Task<std::string> MechanismsOf(std::shared_ptr<BrokerConnection> connectio
 }
 
 host::Task<Answer<void>> SaslLogin::LogIn(std::shared_ptr<BrokerConnection> connection) {
-  if (auto accepted = co_await Handshake(connection); !accepted) co_return accepted;
+  CO_RETURN_IF_ERROR(co_await Handshake(connection));
   if (const auto scram = ScramNamed(login_.mechanism)) {
     co_return co_await LogInWithScram(connection, *scram);
   }

@@ -33,9 +33,9 @@ host::Task<Result<void>> Prepender::Prepend(Prefix prefix, std::string path) {
   co_await host::Yield(log_.host.strand);
   Front front{.prefix = std::move(prefix), .path = std::move(path)};
   // The copy can take long, so it does without the turn that a roll needs.
-  if (auto built = co_await Build(front); !built) co_return built;
+  CO_RETURN_IF_ERROR(co_await Build(front));
   co_await log_.turns.BeforeArranging();
-  if (auto unchanged = CheckUnchanged(front); !unchanged) co_return unchanged;
+  CO_RETURN_IF_ERROR(CheckUnchanged(front));
   if (!JoinedEpochs(front.epochs, log_.folds.epochs)) {
     co_return weir::Fail(Error::Kind::kInvalid,
                          front.path + " has a later leader epoch than the log that follows it");

@@ -91,7 +91,7 @@ Result<void> CheckFiles(BucketConfig& config) {
 Result<std::optional<BucketConfig>> ReadBucketFlags(const BucketFlags& flags) {
   auto config = ParseBucketFlags(flags, EnvironmentVariable);
   if (!config || !*config) return config;
-  if (auto checked = CheckFiles(**config); !checked) return std::unexpected(checked.error());
+  RETURN_IF_ERROR(CheckFiles(**config));
   return config;
 }
 

@@ -189,13 +189,13 @@ void TlsCredentials::ReloadUntilStopped() {
 Result<std::shared_ptr<TlsCredentials>> LoadServiceCredentials(
     const security::TlsSettings& settings, security::ProcessRole role, int32_t id,
     const std::vector<AdvertisedHost>& hosts) {
-  if (auto valid = CheckTlsFlags(settings); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(CheckTlsFlags(settings));
   const bool has_client_files =
       !settings.client.certificate.empty() || !settings.client.authority.empty();
   std::shared_ptr<Revocations> revocations;
   if (!settings.revocations.empty()) {
     revocations = std::make_shared<Revocations>(settings.revocations);
-    if (auto loaded = revocations->Reload(); !loaded) return std::unexpected(loaded.error());
+    RETURN_IF_ERROR(revocations->Reload());
   }
   std::shared_ptr<ReloadingConfig> internal;
   if (!settings.internal.certificate.empty()) {

@@ -201,7 +201,7 @@ Result<void> TlsSession::CheckFirstByte() {
 }
 
 Result<bool> TlsSession::Handshake() {
-  if (auto is_tls = CheckFirstByte(); !is_tls) return std::unexpected(is_tls.error());
+  RETURN_IF_ERROR(CheckFirstByte());
   if (!ssl_) CreateSsl();
   ERR_clear_error();
   const int result = SSL_do_handshake(ssl_.get());

@@ -56,9 +56,9 @@ class DraftedRestoration final : private Restoration {
                              [](const Record& each) { return metadata::IsWellFormed(each); })) {
       return RefuseRecord("it has a record that this version does not know");
     }
-    if (auto placed = PlaceReplicas(); !placed) return std::unexpected(placed.error());
+    RETURN_IF_ERROR(PlaceReplicas());
     for (const Record& record : command_.records) {
-      if (auto added = Restore(record); !added) return std::unexpected(added.error());
+      RETURN_IF_ERROR(Restore(record));
     }
     for (const TopicId& topic : new_topics_) {
       if (draft_.image().PartitionCount(topic) == 0) return RefuseRecord("a topic is incomplete");
@@ -84,7 +84,7 @@ class DraftedRestoration final : private Restoration {
       if (record.has_partition()) ++counts[ReplicationFactorOf(record.partition())];
     }
     for (const auto& [factor, count] : counts) {
-      if (auto fits = CheckReplication(draft_.image(), factor); !fits) return fits;
+      RETURN_IF_ERROR(CheckReplication(draft_.image(), factor));
       places_[factor] = metadata::Place(draft_.image(), count, factor, command_.seed);
       std::ranges::reverse(places_[factor]);
     }
@@ -162,7 +162,7 @@ class DraftedRestoration final : private Restoration {
   Answer<void> RestorePartition(const metadata::v1::PartitionRecord& record) {
     const PartitionId id = metadata::IdOf(record);
     if (draft_.image().partitions.Contains(id)) return {};
-    if (auto fits = CheckRoom(draft_.image(), 1); !fits) return fits;
+    RETURN_IF_ERROR(CheckRoom(draft_.image(), 1));
     // Running clients may also remember the epochs of a deleted topic of this name.
     const int32_t gaps = command_.claim.restore_count + (command_.claim.is_restoring ? 0 : 1);
     const int64_t epoch = record.leader_epoch() + (metadata::kRestoreEpochGap * gaps);

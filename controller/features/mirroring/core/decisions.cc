@@ -53,8 +53,8 @@ Answer<void> CheckNewMirror(const Image& tip, const std::string& name, const std
 Answer<void> CreateMirror(MirrorDraft& draft, const std::string& name,
                           const MirrorRequest::Definition& definition) {
   const std::string& source = definition.source_cluster_id();
-  if (auto checked = CheckNewMirror(draft.image(), name, source); !checked) return checked;
-  if (auto checked = CheckDefinition(definition); !checked) return checked;
+  RETURN_IF_ERROR(CheckNewMirror(draft.image(), name, source));
+  RETURN_IF_ERROR(CheckDefinition(definition));
   draft.SetMirror({.name = name,
                    .created_in = metadata::NextIndex(draft.image()),
                    .created_at = draft.now(),
@@ -65,7 +65,7 @@ Answer<void> CreateMirror(MirrorDraft& draft, const std::string& name,
 }
 
 Answer<void> UpdateMirror(MirrorDraft& draft, const MirrorRequest::Definition& definition) {
-  if (auto checked = CheckDefinition(definition); !checked) return checked;
+  RETURN_IF_ERROR(CheckDefinition(definition));
   Mirror mirror = draft.mirror();
   mirror.spec = definition.spec();
   mirror.secrets = definition.secret();

@@ -15,7 +15,7 @@ using CopyFinding = MirrorRequest::Findings::Finding;
 // The truncation removes what another replica may have copied beyond the leader's log end offset.
 Answer<void> SkipGap(Draft& step, const PartitionId& id, Offset start, Offset end, WallTime now) {
   if (start >= end) return Refuse(ErrorCode::kInvalidRequest, "a gap must end after its start");
-  if (auto allowed = CheckTruncatable(step.image(), id, start); !allowed) return allowed;
+  RETURN_IF_ERROR(CheckTruncatable(step.image(), id, start));
   MirroredPartition partition = MirroredPartitionOf(step.image(), id);
   partition.skipped_offsets += std::max<int64_t>(end - std::max(start, partition.gap_end), 0);
   partition.gap_start = start;
@@ -32,7 +32,7 @@ Answer<void> RecordFinding(Draft& step, const PartitionId& id, const CopyFinding
   MirroredPartition partition = MirroredPartitionOf(step.image(), id);
   if (finding.has_source_epoch()) {
     const LeaderEpoch source(finding.source_epoch());
-    if (auto fits = CheckSourceEpoch(source); !fits) return fits;
+    RETURN_IF_ERROR(CheckSourceEpoch(source));
     KeepEpochMargin(step, id, source);
   } else if (partition.truncate_to) {
     if (!finding.truncated()) return {};

@@ -36,7 +36,7 @@ class MirrorDraft {
   Answer<void> AddStep(Step step) {
     if (is_full_) return {};
     Draft draft(image_);
-    if (Answer<void> done = step(draft); !done) return done;
+    RETURN_IF_ERROR(step(draft));
     return Merge(std::move(draft));
   }
   // The first step of an entry. It writes nothing if the mirror is like this already.

@@ -180,7 +180,7 @@ Answer<void> SetPhase(MirrorDraft& draft, const MirrorRequest::Phase& change) {
   const auto phase = static_cast<MirrorPhase>(change.phase());
   const bool is_failover = phase == MirrorPhase::kSealing && change.failover();
   metadata::Mirror mirror = draft.mirror();
-  if (auto allowed = CheckPhaseChange(mirror, phase, is_failover); !allowed) return allowed;
+  RETURN_IF_ERROR(CheckPhaseChange(mirror, phase, is_failover));
   const bool finishes = change.finishes() && (phase == MirrorPhase::kPromoting || is_failover);
   auto topics = TopicsToChange(draft, change, finishes);
   if (!topics) return std::unexpected(topics.error());
@@ -210,7 +210,7 @@ Answer<void> FinishPromotion(MirrorDraft& draft, const MirrorRequest::Promotion&
 
 Answer<void> TruncateHeld(MirrorDraft& draft, const MirrorRequest::Truncation& truncation) {
   for (const auto& partition : truncation.partitions()) {
-    if (auto allowed = CheckTruncation(draft, partition); !allowed) return allowed;
+    RETURN_IF_ERROR(CheckTruncation(draft, partition));
   }
   return ChangeListedTopics(draft, truncation.partitions(), MirrorPhase::kHeld, Release);
 }

@@ -34,13 +34,11 @@ LeaderEpoch SourceEpochOf(const SourceTopic& source, const PartitionId& id) {
 }
 
 Answer<void> CheckSourceTopic(const SourceTopic& source) {
-  if (auto valid = metadata::ValidateTopicName(source.name()); !valid) return valid;
+  RETURN_IF_ERROR(metadata::ValidateTopicName(source.name()));
   if (metadata::IsInternalTopic(source.name())) {
     return Refuse(ErrorCode::kInvalidTopicException, "an internal topic cannot be mirrored");
   }
-  if (auto id = MirroredTopicIdIn(source.source_topic_id()); !id) {
-    return std::unexpected(id.error());
-  }
+  RETURN_IF_ERROR(MirroredTopicIdIn(source.source_topic_id()));
   if (source.source_epochs().empty()) {
     return Refuse(ErrorCode::kInvalidPartitions, "the source's topic has no partitions");
   }
@@ -145,7 +143,7 @@ class TopicSync {
     const metadata::Topic* local = draft_.image().TopicNamed(source.name());
     const MirroredTopic* own = local != nullptr ? draft_.OwnTopic(local->id) : nullptr;
     if (own != nullptr ? !own->is_copied() : draft_.has_ended()) return std::nullopt;
-    if (auto valid = CheckSourceTopic(source); !valid) return std::unexpected(valid.error());
+    RETURN_IF_ERROR(CheckSourceTopic(source));
     if (local != nullptr && own == nullptr) return RefuseExisting(local->id);
     const TopicId id = local != nullptr ? local->id : NextTopicId();
     const Answer<void> done =
@@ -175,7 +173,7 @@ class TopicSync {
 
   Answer<void> Create(Draft& step, const TopicId& id, const SourceTopic& source) {
     // A route outlives its target. A standby's groups, though, may name a dead-letter topic early.
-    if (auto unused = CheckUnwritten(routes_, source.name()); !unused) return unused;
+    RETURN_IF_ERROR(CheckUnwritten(routes_, source.name()));
     const WallTime now = draft_.now();
     const CreateTopic command{.name = source.name(),
                               .partition_count = source.source_epochs_size(),
@@ -225,7 +223,7 @@ class TopicSync {
 
 Answer<void> CheckHoldable(const MirrorDraft& draft, const LocalWriters& writers,
                            const SourceTopic& source) {
-  if (auto valid = CheckSourceTopic(source); !valid) return valid;
+  RETURN_IF_ERROR(CheckSourceTopic(source));
   const Image& image = draft.image();
   const metadata::Topic* local = image.TopicNamed(source.name());
   if (local == nullptr) {
@@ -239,7 +237,7 @@ Answer<void> CheckHoldable(const MirrorDraft& draft, const LocalWriters& writers
   }
   // Nothing writes to a topic that is read-only already.
   if (!image.IsMirrored(local->id)) {
-    if (auto unused = CheckUnwritten(writers, source.name()); !unused) return unused;
+    RETURN_IF_ERROR(CheckUnwritten(writers, source.name()));
   }
   const int32_t count = image.PartitionCount(local->id);
   if (count > source.source_epochs_size()) {
@@ -251,7 +249,7 @@ Answer<void> CheckHoldable(const MirrorDraft& draft, const LocalWriters& writers
   }
   for (PartitionId id{local->id, {}}; id.index.value() < count; ++id.index) {
     const metadata::Partition& partition = *image.partitions.Find(id);
-    if (auto fits = CheckSourceEpoch(partition.leader_epoch); !fits) return fits;
+    RETURN_IF_ERROR(CheckSourceEpoch(partition.leader_epoch));
     if (!era::AwaitsLongestLog(image, partition)) continue;
     return Refuse(ErrorCode::kLeaderNotAvailable,
                   "partition " + std::to_string(id.index.value()) +

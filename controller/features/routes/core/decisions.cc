@@ -51,7 +51,7 @@ Answer<void> CheckTopic(const Image& tip, const std::string& topic, const std::s
 }
 
 Answer<void> CheckTarget(const Image& tip, const std::string& topic, const std::string& role) {
-  if (auto checked = CheckTopic(tip, topic, role); !checked) return checked;
+  RETURN_IF_ERROR(CheckTopic(tip, topic, role));
   if (!tip.IsMirrored(tip.TopicNamed(topic)->id)) return {};
   return Refuse(ErrorCode::kPolicyViolation,
                 "topic " + topic + ", " + role +
@@ -148,12 +148,12 @@ Answer<Route> FindRoute(const Image& tip, const std::string& name, LogIndex crea
 Answer<void> AddRouteChange(Draft& draft, const CreateRoute& command, Now now) {
   const Image& tip = draft.image();
   Route route = command.route;
-  if (auto allowed = metadata::RequireQueuesLevel(tip, "routes"); !allowed) return allowed;
+  RETURN_IF_ERROR(metadata::RequireQueuesLevel(tip, "routes"));
   route.pattern_version = std::to_underlying(metadata::NewestPatternVersion(tip));
   route.skips.clear();
   for (const auto check : {CheckName, CheckPatterns, CheckTopics, CheckClusterLimits,
                            CheckOwnerLimits, CheckAcyclic}) {
-    if (auto checked = check(tip, route); !checked) return checked;
+    RETURN_IF_ERROR(check(tip, route));
   }
   route.created_in = metadata::NextIndex(tip);
   route.created_at = now.wall;
@@ -179,7 +179,7 @@ Answer<void> AddRouteChange(Draft& draft, const SetRouteOwner& command, Now) {
                   "cluster upgrade first");
   }
   if (std::exchange(route->owner, command.owner) == command.owner) return {};
-  if (auto fits = CheckOwnerLimits(draft.image(), *route); !fits) return fits;
+  RETURN_IF_ERROR(CheckOwnerLimits(draft.image(), *route));
   draft.Add(metadata::ToRecord(*route));
   return {};
 }

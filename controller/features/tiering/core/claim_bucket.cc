@@ -10,7 +10,7 @@ namespace weir::decide {
 namespace {
 
 Answer<void> CheckClaim(const metadata::Image& tip, const metadata::BucketClaim& claim) {
-  if (auto allowed = metadata::RequireTieringLevel(tip, "tiered storage"); !allowed) return allowed;
+  RETURN_IF_ERROR(metadata::RequireTieringLevel(tip, "tiered storage"));
   if (claim.origin.is_nil() || claim.restore_count < (claim.is_restoring ? 1 : 0)) {
     return Refuse(ErrorCode::kInvalidRequest,
                   "a claim needs an origin, and a restore a count of at least 1");

@@ -69,9 +69,9 @@ Answer<void> AddCommit(Draft& draft, NodeId node, const CommitRemoteLogs::Commit
   const Image& image = draft.image();
   const RemoteLog* current = image.remote_logs.Find(commit.partition);
   if (current != nullptr && *current == commit.log) return {};
-  if (auto valid = CheckCommitter(image, node, commit); !valid) return valid;
-  if (auto valid = CheckSuccessor(current, commit); !valid) return valid;
-  if (auto valid = CheckAgainstSettings(image, current, commit); !valid) return valid;
+  RETURN_IF_ERROR(CheckCommitter(image, node, commit));
+  RETURN_IF_ERROR(CheckSuccessor(current, commit));
+  RETURN_IF_ERROR(CheckAgainstSettings(image, current, commit));
   draft.Add(metadata::ToRecord(commit.partition, commit.log));
   return {};
 }

@@ -94,14 +94,13 @@ AdminCall<void> MirrorDirectory::CatchUp() const {
 Answer<metadata::Mirror> MirrorDirectory::Find(const std::string& name) const {
   const auto short_name = MirrorNameIn(name);
   if (!short_name) return std::unexpected(short_name.error());
-  if (auto ready = storage::CheckHasMetadata(image()); !ready)
-    return std::unexpected(ready.error());
+  RETURN_IF_ERROR(storage::CheckHasMetadata(image()));
   if (const metadata::Mirror* mirror = image().mirrors.Find(*short_name)) return *mirror;
   return Refuse(ErrorCode::kResourceNotFound, "mirror " + *short_name + " does not exist");
 }
 
 AdminCall<metadata::Mirror> MirrorDirectory::FindLatest(std::string name) const {
-  if (auto valid = MirrorNameIn(name); !valid) co_return std::unexpected(valid.error());
+  CO_RETURN_IF_ERROR(MirrorNameIn(name));
   const auto caught_up = co_await CatchUp();
   if (!caught_up) co_return std::unexpected(caught_up.error());
   co_return Find(name);

@@ -412,9 +412,7 @@ class Failback {
     const auto groups = co_await GroupsToRewind(&core_, *plan);
     if (!groups) co_return std::unexpected(groups.error());
     FailBackMirrorResponse response = Describe(*plan, *groups);
-    if (const auto allowed = CheckLimit(response); !allowed) {
-      co_return std::unexpected(allowed.error());
-    }
+    CO_RETURN_IF_ERROR(CheckLimit(response));
     const Answer<void> unread = co_await CheckNoReaders(&core_, *plan);
     if (!unread) co_return std::unexpected(unread.error());
     // A failure after this makes them repeat records, and never skip any.

@@ -41,9 +41,7 @@ Answer<std::optional<BatchHeader>> NextHeader(std::string_view rest) {
 }
 
 Answer<void> CheckContents(const BatchHeader& header, std::string_view batch) {
-  if (const auto parsed = records::ParseBatch(batch); !parsed) {
-    return std::unexpected(parsed.error());
-  }
+  RETURN_IF_ERROR(records::ParseBatch(batch));
   const bool has_producer =
       header.producer_id >= ProducerId(0) && header.producer_epoch >= ProducerEpoch(0);
   if ((header.is_idempotent() || header.is_transactional()) && !has_producer) {

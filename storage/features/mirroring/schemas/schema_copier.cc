@@ -137,7 +137,7 @@ host::Task<Answer<void>> SchemaCopier::FindNewIds(std::string context) {
 }
 
 host::Task<Answer<bool>> SchemaCopier::FindUses(std::string context, int32_t id) {
-  if (auto bounded = CheckBounds(); !bounded) co_return std::unexpected(bounded.error());
+  CO_RETURN_IF_ERROR(CheckBounds());
   const auto uses = co_await Get(schema::UsesRoute(context, id), schema::ParseUseList);
   if (!uses && IsConflict(uses.error())) co_return false;
   if (!uses) co_return std::unexpected(uses.error());

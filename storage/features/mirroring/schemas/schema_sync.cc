@@ -53,7 +53,7 @@ class HttpRegistry final : public SourceRegistry {
     auto body = co_await GetFromRegistry(link_.core->host, link_.spec.source(), link_.secrets,
                                          std::move(route));
     if (!is_copying_) co_return body;
-    if (auto copying = CheckCopying(link_); !copying) co_return std::unexpected(copying.error());
+    CO_RETURN_IF_ERROR(CheckCopying(link_));
     co_return body;
   }
 
@@ -198,8 +198,7 @@ std::shared_ptr<SchemaSyncState> NewSchemaSyncState() {
 
 host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncState> state) {
   OwnRegistry local(link);
-  if (auto usable = co_await local.CheckUsable(); !usable)
-    co_return std::unexpected(usable.error());
+  CO_RETURN_IF_ERROR(co_await local.CheckUsable());
   // A promotion does not wait for each subject's turn.
   std::set<TopicId> promoting = PromotingTopics(link);
   if (!std::ranges::includes(state->promoting, promoting)) state->progress.ledger.MarkAllDue();
@@ -214,8 +213,7 @@ host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max) {
   const host::Host& host = link.core->host;
   const Instant deadline = host.clock.Now() + time_max;
   ReadOnlyRegistry local(link);
-  if (auto usable = co_await local.CheckUsable(); !usable)
-    co_return std::unexpected(usable.error());
+  CO_RETURN_IF_ERROR(co_await local.CheckUsable());
   HttpRegistry source(link, /*is_copying=*/false);
   SchemaCopier::Progress progress;
   while (true) {

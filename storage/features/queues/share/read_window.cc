@@ -38,8 +38,7 @@ Answer<ReadWindow::Status> ReadWindow::Prepare(SharePartition& state,
   is_downloading_ = false;
   if (is_reading_) return Status::kReading;
   if (failure_) {
-    if (auto passed = PassFailure(state, partition); !passed)
-      return std::unexpected(passed.error());
+    RETURN_IF_ERROR(PassFailure(state, partition));
   }
   const Offset readable_end = partition.readable().end(CurrentMode().isolation);
   if (window_ && KeepsServing(state, readable_end, wanted)) return Status::kReady;

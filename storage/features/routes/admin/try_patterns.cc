@@ -128,7 +128,7 @@ Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::C
 
 Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller,
                                       v1::TestRouteRequest request) {
-  if (const auto valid = CheckTest(request); !valid) co_return std::unexpected(valid.error());
+  CO_RETURN_IF_ERROR(CheckTest(request));
   metadata::Route route{.pattern_version =
                             std::to_underlying(metadata::NewestPatternVersion(routes.image()))};
   for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});

@@ -165,7 +165,7 @@ Call<v1::GetSchemaVersionResponse> GetSchemaVersion(Registry* registry, host::Ca
 Call<v1::ListSubjectsResponse> ListSubjects(Registry* registry, host::Caller caller,
                                             v1::ListSubjectsRequest request) {
   const SubjectAccess access(*registry, caller, v1::Schemas::kListSubjects.name);
-  if (auto fresh = co_await registry->Refresh(); !fresh) co_return std::unexpected(fresh.error());
+  CO_RETURN_IF_ERROR(co_await registry->Refresh());
   auto response =
       co_await ListShown(registry, &access, Operation::kDescribe, request, ListSubjects);
   co_return co_await Delivered(registry, caller, std::move(response));
@@ -185,7 +185,7 @@ Call<v1::ListSchemaVersionsResponse> ListSchemaVersions(Registry* registry, host
 Call<v1::ListSchemaContextsResponse> ListSchemaContexts(Registry* registry, host::Caller caller,
                                                         v1::ListSchemaContextsRequest) {
   const SubjectAccess access(*registry, caller, v1::Schemas::kListSchemaContexts.name);
-  if (auto fresh = co_await registry->Refresh(); !fresh) co_return std::unexpected(fresh.error());
+  CO_RETURN_IF_ERROR(co_await registry->Refresh());
   v1::ListSchemaContextsResponse response;
   response.add_contexts(".");
   v1::ListSubjectsRequest first;

@@ -34,8 +34,7 @@ Call<std::string> Admit(Registry* registry, const host::Caller& caller, const Su
   if (!charged) co_return std::unexpected(charged.error());
   Outcome<std::string> subject = co_await ResolveSubject(registry, request.subject());
   if (!subject) co_return subject;
-  if (auto may = access.Authorize(operation, *subject); !may)
-    co_return std::unexpected(may.error());
+  CO_RETURN_IF_ERROR(access.Authorize(operation, *subject));
   co_return subject;
 }
 
@@ -43,7 +42,7 @@ Call<std::string> Admit(Registry* registry, const host::Caller& caller, const Su
 Call<void> AuthorizeReferences(const Offer& offer, const State& state) {
   for (const auto& reference : offer.schema.references()) {
     const VersionKey target = TargetOf(reference, PartsOf(offer.subject).context);
-    if (auto may = co_await offer.access.AuthorizeVersion(state, target); !may) co_return may;
+    CO_RETURN_IF_ERROR(co_await offer.access.AuthorizeVersion(state, target));
   }
   co_return Outcome<void>();
 }
@@ -51,8 +50,7 @@ Call<void> AuthorizeReferences(const Offer& offer, const State& state) {
 // Only a registration has a `version`.
 Call<Candidate> PrepareOffer(Offer offer, State state, TextForm form,
                              std::optional<int32_t> version = {}) {
-  if (auto may = co_await AuthorizeReferences(offer, state); !may)
-    co_return std::unexpected(may.error());
+  CO_RETURN_IF_ERROR(co_await AuthorizeReferences(offer, state));
   auto prepare = [state, subject = offer.subject, schema = offer.schema, deleted = offer.deleted,
                   form, version](ParsedSchemas& parsed) mutable {
     Outcome<Candidate> candidate =
@@ -88,7 +86,7 @@ Call<void> CheckValid(Offer offer, State state, Candidate candidate) {
 }
 
 Call<void> CheckNextVersion(Offer offer, State state, Candidate candidate) {
-  if (auto valid = co_await CheckValid(offer, state, candidate); !valid) co_return valid;
+  CO_RETURN_IF_ERROR(co_await CheckValid(offer, state, candidate));
   const Settings settings = EffectiveSettings(state, offer.subject);
   std::vector<FoundVersion> versions = VersionsToCompare(state, offer.subject, candidate);
   const auto found = co_await CompareWithEach(offer.registry, state, settings, std::move(candidate),

@@ -44,7 +44,7 @@ class Restoration {
   host::Task<Outcome<void>> Begin() {
     if (!options_.is_dry_run) co_return co_await Submit(PlanFirstId(options_.lost_cluster_count));
     if (registry_.has_log()) {
-      if (auto confirmed = co_await registry_.Confirm(); !confirmed) co_return confirmed;
+      CO_RETURN_IF_ERROR(co_await registry_.Confirm());
     }
     merged_ = registry_.state();
     own_bytes_ = merged_.bytes;

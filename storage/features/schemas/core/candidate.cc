@@ -234,7 +234,7 @@ Outcome<Candidate> Prepare(const State& state, ParsedSchemas& parsed, const std:
   if (latest && !is_import) Inherit(StoredAt(state, latest->schema_key()).schema(), schema);
   if (schema.type() == Schema::TYPE_UNSPECIFIED) schema.set_type(Schema::TYPE_AVRO);
   schema.DiscardUnknownFields();
-  if (auto valid = CanonicalizeAnnotations(schema); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(CanonicalizeAnnotations(schema));
   if (!is_import) AddConfigured(EffectiveSettings(state, subject), schema);
 
   const std::string context(PartsOf(subject).context);

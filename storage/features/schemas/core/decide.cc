@@ -43,7 +43,7 @@ Outcome<void> CheckWritable(const State& state, const std::string& scope) {
 // Whether the subject's mode allows a new version, with an id of the client's or without one.
 Outcome<void> CheckMayRegister(const State& state, const Command::Register& command) {
   const std::string& subject = command.subject();
-  if (auto may = CheckWritable(state, subject); !may) return may;
+  RETURN_IF_ERROR(CheckWritable(state, subject));
   if (subject.starts_with(kGlobalScope) && !command.has_id()) {
     return Reject(Code::kInvalidSubject,
                   "the context .__GLOBAL has only settings: use another one");
@@ -278,7 +278,7 @@ Outcome<Decision> DecideUpdate(const State& state, const UpdateRequest& request)
   after.MergeFrom(request.settings());
   if (after.SerializeAsString() == before.SerializeAsString()) return Decision();
   if (WithoutMode(after) != WithoutMode(before)) {
-    if (auto may = CheckWritable(state, scope); !may) return std::unexpected(may.error());
+    RETURN_IF_ERROR(CheckWritable(state, scope));
   }
   if (request.settings().mode() == Settings::MODE_IMPORT && !request.force() &&
       EffectiveSettings(state, scope).mode() != Settings::MODE_IMPORT &&
@@ -361,7 +361,7 @@ Outcome<void> CheckNames(const UpdateRequest& request) {
   if (PartsOf(request.subject()).name.empty()) {
     return Reject(Code::kInvalidSubject, "only a subject can be an alias");
   }
-  if (auto valid = CheckSubject(settings.alias()); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(CheckSubject(settings.alias()));
   return {};
 }
 

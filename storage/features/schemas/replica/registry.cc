@@ -116,7 +116,7 @@ host::Task<Outcome<void>> Registry::Confirm() {
 
 host::Task<Outcome<node::v1::SchemaResult>> Registry::Submit(node::v1::SchemaCommand command,
                                                              Instant deadline) {
-  if (auto exists = co_await EnsureLog(); !exists) co_return std::unexpected(exists.error());
+  CO_RETURN_IF_ERROR(co_await EnsureLog());
   auto result = co_await AskLeader(SchemaLog::kWrite, std::move(command), deadline);
   if (!result) co_return result;
   // The result stands even if this node is slow to read it.
@@ -184,7 +184,7 @@ host::Task<Outcome<void>> Registry::RefreshRound() {
 
 host::Task<Outcome<void>> Registry::ConfirmRound() {
   if (!has_log()) {
-    if (auto usable = CheckMayCreateLog(); !usable) co_return usable;
+    CO_RETURN_IF_ERROR(CheckMayCreateLog());
     // No change is acknowledged before the log's creation is committed.
     const Answer<void> caught_up = co_await storage::CatchUpWithController(&core_);
     if (!caught_up) {
@@ -214,7 +214,7 @@ Outcome<void> Registry::CheckMayCreateLog() const {
 
 host::Task<Outcome<void>> Registry::EnsureLog() {
   if (has_log()) co_return Outcome<void>();
-  if (auto usable = CheckMayCreateLog(); !usable) co_return usable;
+  CO_RETURN_IF_ERROR(CheckMayCreateLog());
   const Answer<void> created = co_await host::Await<Answer<void>>([this](auto done) {
     core_.internal_topics->Ensure(
         metadata::kSchemasTopic,

@@ -26,9 +26,7 @@ constexpr std::string_view kListUsageAction = admin::v1::SchemaUsage::kListSchem
 host::Task<Answer<UsageFilter>> AuthorizedFilter(Registry* registry, const host::Caller& caller,
                                                  const ListSchemaUsageRequest& request) {
   const storage::ShardCore& core = registry->core();
-  if (auto known = storage::CheckHasMetadata(core.image()); !known) {
-    co_return std::unexpected(known.error());
-  }
+  CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core.image()));
   UsageFilter filter;
   if (!request.topic().empty()) {
     const auto allowed = core.access->Authorize(caller, kListUsageAction, Operation::kDescribe,

@@ -40,7 +40,7 @@ admin::v1::TopicTiering TopicPartOf(const MonitoredShard& shard, const TopicId& 
 Result<bool> BeginScrubAt(const MonitoredShard& shard, const std::optional<TopicId>& topic) {
   if (shard.monitor == nullptr) return false;
   if (shard.monitor->status().maintenance) {
-    if (auto started = shard.start_scrub(topic); !started) return std::unexpected(started.error());
+    RETURN_IF_ERROR(shard.start_scrub(topic));
     return true;
   }
   shard.monitor->ForgetDamagedObjects(topic);

@@ -119,9 +119,7 @@ class Tiering {
 
   host::Task<Answer<admin::v1::CheckBucketResponse>> Check(host::Caller /*caller*/,
                                                            admin::v1::CheckBucketRequest request) {
-    if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
-      co_return std::unexpected(known.error());
-    }
+    CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
     if (request.validate_only()) co_return admin::v1::CheckBucketResponse();
     const auto checks =
         co_await CallNodes(node::v1::NodeTiering::kCheckBucket, request, kBucketCheckTimeout);
@@ -156,7 +154,7 @@ class Tiering {
 
   host::Task<Answer<admin::v1::DiscardLostRecordsResponse>> Discard(
       host::Caller /*caller*/, admin::v1::DiscardLostRecordsRequest request) {
-    if (auto valid = CheckDiscardRequest(request); !valid) co_return std::unexpected(valid.error());
+    CO_RETURN_IF_ERROR(CheckDiscardRequest(request));
     const auto topic = IdOfTopic(request.name().substr(kTopicNamePrefix.size()));
     if (!topic) co_return std::unexpected(topic.error());
     admin::v1::DiscardLostRecordsResponse response;
@@ -220,9 +218,7 @@ class Tiering {
   }
 
   host::Task<Answer<admin::v1::Bucket>> CollectBucket() const {
-    if (auto known = storage::CheckHasMetadata(core_.image()); !known) {
-      co_return std::unexpected(known.error());
-    }
+    CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
     const auto parts =
         co_await CallNodes(node::v1::NodeTiering::kGetBucket, admin::v1::GetBucketRequest());
     admin::v1::Bucket sum;

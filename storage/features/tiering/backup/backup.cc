@@ -226,12 +226,10 @@ std::string EncodeBackup(const Backup& backup) {
 
 Result<Backup> DecodeBackup(std::string_view bytes) {
   v1::Backup stored;
-  if (auto read = UnsealMessage(EnvelopeKind::kBackup, bytes, stored); !read) {
-    return std::unexpected(read.error());
-  }
+  RETURN_IF_ERROR(UnsealMessage(EnvelopeKind::kBackup, bytes, stored));
   auto image = metadata::JudgeSnapshot(stored.metadata());
   if (!image) return std::unexpected(image.error());
-  if (auto valid = ValidateBackupConfigs(*image); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(ValidateBackupConfigs(*image));
   Backup backup{.taken_at = {stored.taken_at_ms()}, .image = *std::move(image)};
   for (node::v1::GroupOffsets& group : *stored.mutable_groups()) {
     backup.groups.push_back(std::move(group));
@@ -251,7 +249,7 @@ Result<Backup> DecodeBackup(std::string_view bytes) {
   backup.follows = ParseBackupName(stored.follows());
   backup.has_restore_point = stored.has_restore_point();
   for (const node::v1::LogCut& each : stored.cuts()) {
-    if (auto added = AddStoredCut(each, backup); !added) return std::unexpected(added.error());
+    RETURN_IF_ERROR(AddStoredCut(each, backup));
   }
   return backup;
 }

@@ -121,7 +121,7 @@ host::Task<Result<void>> RestorePoint::Take() {
       if (is_partial_ && backup_.image.partitions.Find(id)->leader == kNoNode) Skip(id);
     }
   }
-  if (auto led = CheckLeaders(backup_.image); !led) co_return led;
+  CO_RETURN_IF_ERROR(CheckLeaders(backup_.image));
   // A marker that cannot be delivered fails this call, before it could delay any other commit.
   Result<void> step =
       Outcome(co_await CallLeaders(node::v1::RestorePoints::kPauseCommits, transaction_logs_));
@@ -243,7 +243,7 @@ host::Task<Result<void>> RestorePoint::CollectCuts(std::string tail_folder) {
     if (!cuts) co_return Outcome(cuts);
     for (const node::v1::LogCut& cut : *cuts) {
       if (pending.erase(partition::IdOf(cut).value_or(PartitionId())) == 0) continue;
-      if (auto added = AddCut(cut); !added) co_return added;
+      CO_RETURN_IF_ERROR(AddCut(cut));
     }
     std::erase_if(pending, [&](const PartitionId& id) { return skipped_.contains(id); });
   } while (!pending.empty());

@@ -49,7 +49,7 @@ class BackupCollector {
 
   // The features come first, so that the cuts include every copy below a route's position.
   host::Task<Result<void>> CollectAtRestorePoint(std::string tail_folder) {
-    if (auto read = co_await ReadFeatures(); !read) co_return read;
+    CO_RETURN_IF_ERROR(co_await ReadFeatures());
     RestorePoint point(scope_, sources_, backup_, is_partial_);
     if (auto taken = co_await point.Take(); !taken) {
       co_return std::unexpected(taken.error().While("taking a restore point"));
@@ -76,7 +76,7 @@ class BackupCollector {
                                                       metadata::LossWindowOf(backup_.image));
     const metadata::Topic* log = backup_.image.TopicNamed(metadata::kSchemasTopic);
     if (!pages && is_partial_ && log != nullptr) {
-      if (auto loaded = co_await LoadPrevious(); !loaded) co_return loaded;
+      CO_RETURN_IF_ERROR(co_await LoadPrevious());
       backup_.unavailable.insert({log->id, PartitionIndex(0)});
       pages = co_await CopySchemaPages(scope_, previous_->schemas, std::move(folder));
     }
@@ -88,7 +88,7 @@ class BackupCollector {
   host::Task<Result<void>> CollectFromPrevious(std::string folder) {
     const bool is_short = !backup_.ShortPartitions().empty();
     if (!is_short && backup_.unavailable.empty()) co_return Result<void>();
-    if (auto loaded = co_await LoadPrevious(); !loaded) co_return loaded;
+    CO_RETURN_IF_ERROR(co_await LoadPrevious());
     if (!PLANTED_BUG("tier: a backup skips an unavailable coordinator")) {
       TakeOverUnavailableGroups(*previous_, backup_);
     }

@@ -140,9 +140,7 @@ BuiltObject ObjectBuilder::Finish(Offset end, std::vector<log::AbortedTransactio
 
 Result<ObjectIndex> DecodeIndex(const ManifestEntry& entry, std::string_view section) {
   v1::ObjectIndex in;
-  if (auto parsed = UnsealMessage(EnvelopeKind::kIndex, section, in); !parsed) {
-    return std::unexpected(parsed.error());
-  }
+  RETURN_IF_ERROR(UnsealMessage(EnvelopeKind::kIndex, section, in));
   ObjectIndex index;
   index.base = Offset(in.base());
   index.end = Offset(in.end());
@@ -173,7 +171,7 @@ Result<BuiltObject> SliceObject(const DataObject& object, Offset start, Offset e
   records::BatchRun batches(object.batches, records::BatchRun::Check::kHeaders);
   while (const auto batch = batches.Next().value_or(std::nullopt)) {
     if (batch->header.end_offset() <= start || batch->header.end_offset() > end) continue;
-    if (auto added = builder.Add(batch->bytes); !added) return std::unexpected(added.error());
+    RETURN_IF_ERROR(builder.Add(batch->bytes));
   }
   std::vector<log::AbortedTransaction> aborted = object.index.aborted;
   std::erase_if(aborted, [&](const log::AbortedTransaction& each) {
@@ -227,14 +225,9 @@ Result<ManifestEntry> EntryOfObject(const Bytes& content, WallTime now) {
     ++index_bytes;
   }
   v1::ObjectIndex index;
-  if (auto parsed = UnsealMessage(EnvelopeKind::kIndex, rest.substr(0, index_bytes), index);
-      !parsed) {
-    return std::unexpected(parsed.error());
-  }
+  RETURN_IF_ERROR(UnsealMessage(EnvelopeKind::kIndex, rest.substr(0, index_bytes), index));
   ObjectBuilder builder((Offset(index.base())));
-  if (auto added = builder.Add(content.Slice(0, content.size() - rest.size())); !added) {
-    return std::unexpected(added.error());
-  }
+  RETURN_IF_ERROR(builder.Add(content.Slice(0, content.size() - rest.size())));
   const Offset end(index.end());
   if (index.base() < 0 || end <= Offset(index.base()) || end < builder.end() ||
       index_bytes >= rest.size()) {

@@ -98,9 +98,7 @@ std::string EncodeManifest(const Manifest& manifest) {
 
 Result<Manifest> DecodeManifest(std::string_view bytes) {
   v1::Manifest in;
-  if (auto parsed = UnsealMessage(EnvelopeKind::kManifest, bytes, in); !parsed) {
-    return std::unexpected(parsed.error());
-  }
+  RETURN_IF_ERROR(UnsealMessage(EnvelopeKind::kManifest, bytes, in));
   if (in.entries().empty()) return Malformed(EnvelopeKind::kManifest, "it has no entries");
   Manifest manifest;
   manifest.entries.reserve(static_cast<size_t>(in.entries_size()));

@@ -43,9 +43,7 @@ Result<Root> DecodeRoot(std::string_view bytes) {
   Root root;
   if (bytes.empty()) return root;
   v1::Root in;
-  if (auto parsed = UnsealMessage(EnvelopeKind::kRoot, bytes, in); !parsed) {
-    return std::unexpected(parsed.error());
-  }
+  RETURN_IF_ERROR(UnsealMessage(EnvelopeKind::kRoot, bytes, in));
   if (in.object_count() < 0 || in.has_manifest() != (in.object_count() > 0)) {
     return Malformed(EnvelopeKind::kRoot, "its object count does not fit its manifest");
   }

@@ -15,7 +15,7 @@ Result<void> CheckSweepAllowed(std::span<const BackupName> backups, const metada
                                WallTime now, Duration recovery_hold) {
   if (backups.empty() || PLANTED_BUG("tiering: the sweep ignores a newer backup")) return {};
   const auto& [origin, restore_count, is_restoring] = image.bucket;
-  if (auto own = CheckHistory(backups, image); !own) return own;
+  RETURN_IF_ERROR(CheckHistory(backups, image));
   if (backups.back().restore_count > restore_count) {
     return Fail(Error::Kind::kInvalid, "the backup " + BackupKey(origin, backups.back()) +
                                            " belongs to a cluster that was restored from this one");

@@ -107,7 +107,7 @@ host::Task<Result<void>> References::ReadManifest(int32_t lowest_level) {
 
 host::Task<Result<bool>> References::HasData(const ListedKeys::Entry& listed) {
   const Offset base = listed.name.base.value_or(Offset());
-  if (auto moved = co_await AdvanceTo(base); !moved) co_return std::unexpected(moved.error());
+  CO_RETURN_IF_ERROR(co_await AdvanceTo(base));
   if (!expected_ || expected_->base != base || expected_->id != listed.name.id) co_return false;
   is_expected_listed_ = listed.object.size == expected_->object_bytes();
   co_return true;

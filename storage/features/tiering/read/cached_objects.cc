@@ -71,8 +71,7 @@ Result<void> VerifySize(const host::ByteRange& range, const Bytes& content) {
 Result<void> VerifyBlocks(std::span<const Block> blocks, const Bytes& content) {
   for (const Block& block : blocks) {
     const uint64_t from = block.position - blocks.front().position;
-    if (auto intact = VerifyBatches(block, content.Slice(from, block.bytes)); !intact)
-      return intact;
+    RETURN_IF_ERROR(VerifyBatches(block, content.Slice(from, block.bytes)));
   }
   return {};
 }

@@ -275,7 +275,7 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
   const auto memory = co_await AcquireMemory(kObjectBytesMax);
   if (!holder) co_return co_await Salvage(replacement, {entry.base, entry.end});
   const Offset held = holder->start > remote().start ? holder->start : entry.base;
-  if (auto front = co_await Salvage(replacement, {entry.base, held}); !front) co_return front;
+  CO_RETURN_IF_ERROR(co_await Salvage(replacement, {entry.base, held}));
   std::optional<NewObject> object(std::in_place, ObjectBuilder(held));
   ReplicaReader reader(services_, holder->node, job_.partition, holder->epoch,
                        {holder->start, entry.end});
@@ -287,9 +287,9 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
     if (bytes > 0 && bytes + static_cast<int64_t>(read->batches.size()) > memory->bytes()) {
       const Offset end = object->builder.end();
       NewObject full = std::exchange(*object, NewObject(ObjectBuilder(end)));
-      if (auto put = co_await Put(std::move(full), end, replacement); !put) co_return put;
+      CO_RETURN_IF_ERROR(co_await Put(std::move(full), end, replacement));
     }
-    if (auto added = object->builder.Add(read->batches); !added) co_return added;
+    CO_RETURN_IF_ERROR(object->builder.Add(read->batches));
     for (const auto& each : read->aborted) object->aborted_by_marker.emplace(each.marker, each);
   }
   if (object->builder.end() > entry.end) {

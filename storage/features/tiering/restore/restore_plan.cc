@@ -177,7 +177,7 @@ Answer<void> FitIntoCluster(Backup& backup, const Image& cluster, const std::str
                   "an earlier release of this cluster has given out producer ids that the backup's "
                   "partitions may know: restore into a new cluster");
   }
-  if (auto fit = CheckMirrorsFit(backup, cluster); !fit) return fit;
+  RETURN_IF_ERROR(CheckMirrorsFit(backup, cluster));
   for (const auto& [name, id] : cluster.topic_ids) {
     if (metadata::IsInternalTopic(name) || backup.image.topics.Contains(id)) continue;
     if (name != audit_topic) {

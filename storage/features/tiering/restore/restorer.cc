@@ -207,9 +207,7 @@ host::Task<Result<Restorer::NamedBackup>> Restorer::LoadChosenBackup(
 host::Task<Result<Restorer::NamedBackup>> Restorer::TakeOverBucket(BucketClaim claim,
                                                                    admin::v1::BackupChoice choice) {
   const OwnerMarker marker{claim.restore_count, claim.origin, image().cluster_id};
-  if (auto owned = co_await AcquirePrefix(scope_.host(), marker); !owned) {
-    co_return std::unexpected(owned.error());
-  }
+  CO_RETURN_IF_ERROR(co_await AcquirePrefix(scope_.host(), marker));
   auto backup = co_await LoadChosenBackup(claim, std::move(choice));
   if (!backup) co_return std::unexpected(backup.error());
   if (backup->name.restore_count < claim.restore_count) {

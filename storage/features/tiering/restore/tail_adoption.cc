@@ -159,7 +159,7 @@ void LeaveTailOut(Backup& backup, const PartitionId& id) {
 host::Task<Result<void>> AdoptEach(host::Host host, std::string folder, Backup& backup,
                                    std::vector<PartitionId> partitions) {
   for (const PartitionId& id : partitions) {
-    if (auto rebuilt = co_await RebuildLostManifest(host, backup, id); !rebuilt) co_return rebuilt;
+    CO_RETURN_IF_ERROR(co_await RebuildLostManifest(host, backup, id));
     const auto adopted = co_await AdoptTail(host, folder, backup, id, id.topic);
     if (!adopted) co_return adopted;
   }

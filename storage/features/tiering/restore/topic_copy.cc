@@ -25,11 +25,11 @@ constexpr Duration kMarkerRenewal = std::chrono::hours(1);
 }  // namespace
 
 host::Task<Result<void>> TopicCopy::Run(int workers) {
-  if (auto marked = co_await RenewMarker(); !marked) co_return marked;
+  CO_RETURN_IF_ERROR(co_await RenewMarker());
   std::vector<host::Task<Result<void>>> copies;
   while (std::ssize(copies) < workers) copies.push_back(CopyPartitions());
   const std::vector<Result<void>> results = co_await host::All(std::move(copies));
-  if (auto undisturbed = co_await CheckUndisturbed(); !undisturbed) co_return undisturbed;
+  CO_RETURN_IF_ERROR(co_await CheckUndisturbed());
   for (const Result<void>& copied : results) {
     if (!copied) co_return copied;
   }
@@ -75,9 +75,7 @@ host::Task<Result<void>> TopicCopy::CopyPartitions() {
 
 host::Task<Result<void>> TopicCopy::CopyPartition(PartitionId id) {
   const Root saved = DecodeRoot(RestoredLog(backup_, id)->root).value_or(Root());
-  if (auto rebuilt = co_await RebuildLostManifest(scope_.host(), backup_, id); !rebuilt) {
-    co_return rebuilt;
-  }
+  CO_RETURN_IF_ERROR(co_await RebuildLostManifest(scope_.host(), backup_, id));
   const auto root = DecodeRoot(RestoredLog(backup_, id)->root);
   if (!root) co_return std::unexpected(root.error());
   const auto copied = co_await ListCopied(KeysOfCopy(id));

@@ -45,7 +45,7 @@ const metadata::Image& TopicRestorer::image() const { return with_.catalog->imag
 
 host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Run(Request request) {
   if (request.new_topic().empty()) request.set_new_topic(request.topic());
-  if (auto valid = CheckRequest(request); !valid) co_return std::unexpected(valid.error());
+  CO_RETURN_IF_ERROR(CheckRequest(request));
   if (Continues(request)) co_return co_await AwaitProgress();
   if (!request.validate_only() && job_ && job_->copy) {
     co_return Refuse(ErrorCode::kOperationNotAttempted, "this node is still restoring the topic " +
@@ -66,7 +66,7 @@ Answer<void> TopicRestorer::CheckRequest(const Request& request) const {
                   "cluster needs weir cluster restore");
   }
   for (const std::string& name : {request.topic(), request.new_topic()}) {
-    if (auto valid = metadata::ValidateTopicName(name); !valid) return valid;
+    RETURN_IF_ERROR(metadata::ValidateTopicName(name));
     if (!metadata::IsInternalTopic(name)) continue;
     return Refuse(ErrorCode::kInvalidRequest, name + " is one of the cluster's internal topics");
   }
@@ -91,9 +91,7 @@ bool TopicRestorer::Continues(const Request& request) const {
 host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request) {
   const auto markers = co_await ListTopicRestores(scope_.store(), image().bucket.origin);
   if (!markers) co_return NotBegun(markers.error());
-  if (auto current = co_await controller_.CatchUp(); !current) {
-    co_return std::unexpected(current.error());
-  }
+  CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
   // With its marker, the topic may still lack partitions.
   const TopicId* existing = image().topic_ids.Find(request.new_topic());
   if (existing != nullptr &&
@@ -209,9 +207,7 @@ host::Task<Answer<void>> TopicRestorer::CopyAndCreate(TopicCopy& copy) {
   const metadata::Topic topic{marker.copy, marker.name, with_.host.clock.WallNow()};
   const std::vector<MetadataBatch> batches =
       TopicBatches(copy.backup(), marker.source, topic, image());
-  if (auto created = co_await controller_.RestoreMetadata(image().bucket, batches); !created) {
-    co_return created;
-  }
+  CO_RETURN_IF_ERROR(co_await controller_.RestoreMetadata(image().bucket, batches));
   LOG(INFO) << "restored the topic " << marker.name << " from the backup " << TextOf(marker.backup);
   const auto unmarked = co_await DeleteObject(scope_.store(), marker.Key(image().bucket.origin));
   LOG_IF(WARNING, !unmarked) << "its marker stays for a day: " << unmarked.error();

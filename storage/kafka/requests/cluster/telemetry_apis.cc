@@ -47,7 +47,7 @@ Answer<void> AdmitPush(const TelemetryClients& clients, const PushTelemetryReque
   if (request.client_instance_id.is_nil()) {
     return Refuse(ErrorCode::kInvalidRequest, "get a client instance id first");
   }
-  if (auto admitted = clients.Admit(push, request.subscription_id); !admitted) return admitted;
+  RETURN_IF_ERROR(clients.Admit(push, request.subscription_id));
   if (std::ranges::count(codec::kCompressions, Compression{request.compression_type}) == 0) {
     return Refuse(ErrorCode::kUnsupportedCompressionType, "use an accepted compression type");
   }

@@ -74,7 +74,7 @@ Answer<Acl> AclIn(const CreateAclsRequest::Creation& creation) {
   if (acl.resource_type == security::ResourceType::kSubject) {
     return Refuse(ErrorCode::kInvalidRequest, "create an ACL on a subject with the weir command");
   }
-  if (auto valid = security::ValidateForStorage(acl); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(security::ValidateForStorage(acl));
   return acl;
 }
 

@@ -53,7 +53,7 @@ class QuotaFilter {
     QuotaFilter filter;
     filter.is_strict_ = request.strict;
     for (const auto& component : request.components) {
-      if (auto added = filter.Add(component); !added) return std::unexpected(added.error());
+      RETURN_IF_ERROR(filter.Add(component));
     }
     if (filter.Find("ip") != nullptr && filter.conditions_.size() > 1) {
       return Refuse(ErrorCode::kInvalidRequest,

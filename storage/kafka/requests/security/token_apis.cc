@@ -79,7 +79,7 @@ std::string OwnerIn(const CreateDelegationTokenRequest& request, const host::Cal
 
 Answer<void> CheckCreation(const Broker& broker, const Call<CreateDelegationTokenApi>& call,
                            const std::string& owner) {
-  if (auto admitted = AdmitTokenRequest(broker, call.caller()); !admitted) return admitted;
+  RETURN_IF_ERROR(AdmitTokenRequest(broker, call.caller()));
   if (owner != access::IdentityOf(call.caller()).principal &&
       !RequestAccess(broker, call)
            .Authorize(AclOperation::kCreateTokens, {security::ResourceType::kUser, owner})) {
@@ -149,9 +149,7 @@ std::optional<std::string> TokenIdWithHmac(const security::State& state, const s
 host::Task<Answer<TokenResponse>> SetTokenExpiry(Broker& broker, host::Caller caller,
                                                  std::string verb, std::string hmac,
                                                  int64_t period_ms) {
-  if (auto admitted = AdmitTokenRequest(broker, caller); !admitted) {
-    co_return std::unexpected(admitted.error());
-  }
+  CO_RETURN_IF_ERROR(AdmitTokenRequest(broker, caller));
   auto search = std::bind_front(TokenIdWithHmac, broker.catalog->image().security,
                                 TokenSettings(broker).secret, std::move(hmac));
   const auto id = co_await host::Computed(broker.host.work, std::move(search));

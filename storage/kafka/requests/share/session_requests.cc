@@ -30,13 +30,9 @@ Answer<ShareSessions::Key> AdmitShareRequest(Broker& broker, const RequestAccess
                                              std::optional<std::string_view> group,
                                              std::optional<std::string_view> member,
                                              size_t partition_count) {
-  if (auto level = metadata::RequireQueuesLevel(broker.catalog->image(), "share groups"); !level) {
-    return std::unexpected(level.error());
-  }
+  RETURN_IF_ERROR(metadata::RequireQueuesLevel(broker.catalog->image(), "share groups"));
   if (!group) return Refuse(ErrorCode::kInvalidRequest, "group_id is null: name the share group");
-  if (auto allowed = access.Group(AclOperation::kRead, *group); !allowed) {
-    return std::unexpected(allowed.error());
-  }
+  RETURN_IF_ERROR(access.Group(AclOperation::kRead, *group));
   if (!member || member->empty() || member->size() > kShareMemberIdMax) {
     return Refuse(ErrorCode::kInvalidRequest,
                   "member_id must have 1 to " + std::to_string(kShareMemberIdMax) + " characters");

@@ -49,9 +49,7 @@ Answer<ShareSessions::Session*> ShareSessions::Open(const Key& key,
     session = &sessions_.emplace(key, std::move(opened)).first->second;
     bytes_ += BytesOfSession(key, 0);
   }
-  if (auto set = SetPartitions(*session, std::move(partitions)); !set) {
-    return std::unexpected(set.error());
-  }
+  RETURN_IF_ERROR(SetPartitions(*session, std::move(partitions)));
   session->next_epoch = 1;
   session->has_new_partitions = true;
   return session;
@@ -82,9 +80,7 @@ Answer<ShareSessions::Session*> ShareSessions::Continue(const Key& key, int32_t 
     std::vector<PartitionId> kept;
     std::ranges::set_difference(all, SortedDistinct(std::move(forgotten)),
                                 std::back_inserter(kept));
-    if (auto set = SetPartitions(*session, std::move(kept)); !set) {
-      return std::unexpected(set.error());
-    }
+    RETURN_IF_ERROR(SetPartitions(*session, std::move(kept)));
   }
   session->next_epoch = SessionEpochAfter(epoch);
   return session;
@@ -119,7 +115,7 @@ Answer<void> ShareSessions::CheckBounds(size_t partition_count, size_t bytes) co
 Answer<void> ShareSessions::SetPartitions(Session& session, std::vector<PartitionId> partitions) {
   const size_t bytes =
       bytes_ - BytesOfPartitions(session.partitions.size()) + BytesOfPartitions(partitions.size());
-  if (auto fits = CheckBounds(partitions.size(), bytes); !fits) return fits;
+  RETURN_IF_ERROR(CheckBounds(partitions.size(), bytes));
   bytes_ = bytes;
   if (!std::ranges::includes(session.partitions, partitions)) session.has_new_partitions = true;
   partitions.shrink_to_fit();

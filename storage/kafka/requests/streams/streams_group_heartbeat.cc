@@ -37,7 +37,7 @@ Answer<void> ReadOffsets(const std::optional<std::vector<Reported::TaskOffset>>&
   if (!list) return {};
   offsets.emplace();
   for (const auto& [subtopology, partition, offset] : *list) {
-    if (auto fits = streams::CheckTaskBounds(subtopology, list->size()); !fits) return fits;
+    RETURN_IF_ERROR(streams::CheckTaskBounds(subtopology, list->size()));
     offsets->emplace(streams::TaskId{std::string(subtopology), partition}, offset);
   }
   return {};

@@ -211,11 +211,11 @@ Result<std::optional<BucketConfig>> ParseBucketFlags(const BucketFlags& flags,
     return BadFlag("the --bucket_* flags need --bucket=s3://NAME/PREFIX");
   }
   BucketConfig config{.ca_file = flags.ca};
-  if (auto read = ReadLocation(flags.bucket, config); !read) return std::unexpected(read.error());
+  RETURN_IF_ERROR(ReadLocation(flags.bucket, config));
   auto region = RegionOf(flags, environment);
   if (!region) return std::unexpected(region.error());
   config.region = *std::move(region);
-  if (auto read = ReadEndpoint(flags, config); !read) return std::unexpected(read.error());
+  RETURN_IF_ERROR(ReadEndpoint(flags, config));
   const auto addressing = AddressingOf(flags, config);
   if (!addressing) return std::unexpected(addressing.error());
   config.addressing = *addressing;

@@ -87,7 +87,7 @@ Answer<security::Acl> StorableAcl(const kafka::DescribeAclsResponse::Resource& r
                     .host = std::string(rule.host),
                     .operation = security::Operation{rule.operation},
                     .permission = security::Permission{rule.permission_type}};
-  if (auto valid = security::ValidateForStorage(acl); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(security::ValidateForStorage(acl));
   for (const std::string* text : {&acl.resource_name, &acl.principal, &acl.host}) {
     if (!IsUtf8(*text)) return Refuse(ErrorCode::kInvalidRequest, "it is not UTF-8");
   }

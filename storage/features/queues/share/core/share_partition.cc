@@ -346,7 +346,7 @@ Answer<Version> SharePartition::Acknowledge(const std::string& member,
   const auto verdicts = VerdictsOf(ranges);
   if (!verdicts) return std::unexpected(verdicts.error());
   for (const Verdict& verdict : *verdicts) {
-    if (auto held = CheckHeld(member, verdict); !held) return std::unexpected(held.error());
+    RETURN_IF_ERROR(CheckHeld(member, verdict));
   }
   const Version before = version();
   std::optional<LockId> renewed;

@@ -124,7 +124,7 @@ template <class Message>
 Outcome<Message> ReadObject(std::string_view body,
                             void (*read_member)(BodyReader&, const std::string&, Message&)) {
   body = pattern::WithoutByteOrderMark(body);
-  if (auto valid = CheckSyntax(body); !valid) return std::unexpected(valid.error());
+  RETURN_IF_ERROR(CheckSyntax(body));
   BodyReader in(body);
   Message message;
   in.ForEachMember([&](const std::string& name) { read_member(in, name, message); });

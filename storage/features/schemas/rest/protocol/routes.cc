@@ -308,7 +308,7 @@ Outcome<Operation> Translate(const Request& request) {
     if (route.method != request.method) continue;
     const std::optional<Variables> variables = Match(route.pattern, target);
     if (!variables) continue;
-    if (auto may = CheckNotFromPage(request); !may) return std::unexpected(may.error());
+    RETURN_IF_ERROR(CheckNotFromPage(request));
     Arguments arguments(*variables, target.context, *parameters, request.body.view());
     Operation operation = route.translate(arguments);
     if (const auto& mistake = arguments.mistake()) return std::unexpected(*mistake);

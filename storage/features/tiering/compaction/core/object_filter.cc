@@ -64,7 +64,7 @@ void Remainder::Absorb(Remainder next) {
 Result<BuiltObject> Remainder::Build() const {
   ObjectBuilder builder(sources.front().base);
   for (const Bytes& piece : batches) {
-    if (auto added = builder.Add(piece); !added) return std::unexpected(added.error());
+    RETURN_IF_ERROR(builder.Add(piece));
   }
   std::vector<log::AbortedTransaction> distinct = aborted;
   auto order = [](const log::AbortedTransaction& each) {
