@@ -56,6 +56,9 @@ class EventLoop : public Strand {
   void Trust(Ear* ear) { ears_.push_back(ear); }
   void Distrust(Ear* ear) { std::erase(ears_, ear); }
 
+  // With those of cancelled timers that are not yet dropped.
+  size_t alarm_count() const { return alarms_.size(); }
+
  private:
   struct Alarm {
     Instant when;

@@ -87,6 +87,7 @@ TEST(EventLoop, KeepsFewAlarmsOfManyCancelledTimers) {
   Instant later = SystemClock().Now() + std::chrono::hours(1);
   loop.RunAt(later, [] {});
   for (int i = 0; i < 100'000; ++i) loop.Cancel(loop.RunAt(later + milliseconds(i), [] {}));
+  EXPECT_LT(loop.alarm_count(), 100u);
   loop.Post([&] { loop.Stop(); });
   loop.Run();
 }
