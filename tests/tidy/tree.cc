@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdio>
+#include <cstdlib>
 #include <fstream>
 #include <iterator>
 
@@ -12,25 +14,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool IsNoSource(const std::string& name, bool at_root) {
-  if (name == ".git" || name == ".weir" || name == "__pycache__" || name.ends_with(".swp"))
-    return true;
-  return at_root && (name.starts_with("bazel-") || name == "dist" || name == "user.bazelrc");
-}
-
-void ReadFolder(const fs::path& folder, const std::string& prefix, Tree* tree) {
-  for (const auto& entry : fs::directory_iterator(folder)) {
-    std::string name = entry.path().filename().string();
-    if (IsNoSource(name, prefix.empty())) continue;
-    if (entry.is_symlink()) continue;
-    if (entry.is_directory()) {
-      ReadFolder(entry.path(), prefix + name + "/", tree);
-    } else if (entry.is_regular_file()) {
-      std::ifstream file(entry.path(), std::ios::binary);
-      tree->emplace(prefix + name, std::string(std::istreambuf_iterator<char>(file), {}));
-    }
-  }
-}
+// A source archive has no index, so there it is all files that .gitignore leaves.
+constexpr char kListFiles[] = R"(cd "$WEIR_TREE" && if [ -e .git ]; then
+  git -c safe.directory="$PWD" ls-files -z
+else
+  git init -q --bare "$TEST_TMPDIR/git" &&
+    git --git-dir="$TEST_TMPDIR/git" --work-tree=. ls-files -z --others --exclude-standard
+fi)";
 
 bool IsIdentifier(char c) { return std::isalnum(static_cast<unsigned char>(c)) || c == '_'; }
 
@@ -104,7 +94,17 @@ class Blanker {
 
 Tree ReadTree(const fs::path& root) {
   Tree tree;
-  ReadFolder(root, "", &tree);
+  setenv("WEIR_TREE", root.c_str(), 1);
+  FILE* list = popen(kListFiles, "r");
+  if (list == nullptr) return tree;
+  char* path = nullptr;
+  for (size_t capacity = 0; getdelim(&path, &capacity, '\0', list) > 0;) {
+    if (!fs::is_regular_file(fs::symlink_status(root / path))) continue;
+    std::ifstream file(root / path, std::ios::binary);
+    tree.emplace(path, std::string(std::istreambuf_iterator<char>(file), {}));
+  }
+  free(path);
+  pclose(list);
   return tree;
 }
 

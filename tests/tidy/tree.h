@@ -14,7 +14,7 @@ namespace weir::tidy {
 // Path from the root ("common/base/ids.h") to text.
 using Tree = std::map<std::string, std::string>;
 
-// Everything below `root` but what git and Bazel keep there, and what .gitignore names.
+// The files below `root` that Git tracks.
 Tree ReadTree(const std::filesystem::path& root);
 
 // "common/base" of "common/base/ids.h"; empty at the root.
