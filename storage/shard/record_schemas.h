@@ -57,6 +57,8 @@ struct TopicReader {
   std::optional<std::string> context = {};
   // Versions that were registered later do not count.
   WallTime registered_until{INT64_MAX};
+  // A mirror has brought records here. RecordSchemas::Open sets it.
+  bool has_foreign_records = false;
 };
 
 struct JsonToEncode {

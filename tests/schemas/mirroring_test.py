@@ -105,7 +105,7 @@ class Mirroring(unittest.TestCase):
         for doc in "abc":
             order = {"type": "record", "name": "Order", "doc": doc, "fields": fields}
             old.register("orders-value", order)
-            source.run("weir", "produce", "orders", given="\0\1\0\0\0unknown")
+            source.run("weir", "produce", "orders", given="\0\0\0\0\0unknown")
             source.run("weir", "produce", "orders", "--value-schema", given='{"n": 7}')
         eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 3))
 

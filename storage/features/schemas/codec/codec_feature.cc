@@ -53,6 +53,7 @@ std::shared_ptr<storage::Decoding> CodecFeature::Open(const storage::TopicReader
   if (!registry_.has_log() && !may_have_log) return nullptr;
   storage::TopicReader placed = reader;
   if (!placed.context) placed.context = metadata::SchemaContextOf(core_.image(), reader.topic);
+  placed.has_foreign_records = reader.needs_certainty && registry_.limits().has_foreign_records;
   return std::make_shared<RegistryDecoding>(registry_, std::move(placed));
 }
 

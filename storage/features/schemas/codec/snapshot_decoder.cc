@@ -34,6 +34,7 @@ SnapshotDecoder::SnapshotDecoder(State state, ParsedSchemas parsed,
       parsed_(std::move(parsed)),
       style_(reader.style),
       until_ms_(reader.registered_until.ms),
+      has_foreign_ids_(reader.has_foreign_records || state_.first_id > 1),
       denied_(std::move(denied)) {
   if (reader.topic.empty()) return;
   for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue}) {
@@ -49,9 +50,7 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
   const Found* found = Find(frame.id, part);
   if (found == nullptr || found->is_outdated) ++miss_count_;
   if (found == nullptr) {
-    const int32_t* number = std::get_if<int32_t>(&frame.id);
-    if (state_.first_id > 1 && (number == nullptr || (*number > 0 && *number < state_.first_id)))
-      ++foreign_miss_count_;
+    if (MayBeForeign(frame.id, part)) ++foreign_miss_count_;
     return std::nullopt;
   }
   const int32_t id = found->id;
@@ -83,6 +82,17 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
                       .schema_id = id,
                       .type = type,
                       .error = json.error().ToString()};
+}
+
+bool SnapshotDecoder::MayBeForeign(const schema::SchemaId& id, schema::Part part) const {
+  if (!has_foreign_ids_) return false;
+  const int32_t* number = std::get_if<int32_t>(&id);
+  if (number == nullptr) return true;
+  // Many keys are serialized longs, which begin like an id.
+  const std::string& subject = subjects_[std::to_underlying(part)];
+  const auto first = state_.versions.LowerBound({subject, 0});
+  const bool has_subject = first != state_.versions.end() && first->first.subject == subject;
+  return *number > 0 && (part == schema::Part::kValue || has_subject);
 }
 
 const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, schema::Part part) {

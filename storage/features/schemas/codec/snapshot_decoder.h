@@ -48,12 +48,14 @@ class SnapshotDecoder final : public schema::FieldDecoder {
 
   // Valid until the next call.
   const Found* Find(const schema::SchemaId& id, schema::Part part);
+  bool MayBeForeign(const schema::SchemaId& id, schema::Part part) const;
 
   const State state_;
   ParsedSchemas parsed_;
   std::array<std::string, 2> subjects_;
   const schema::JsonStyle style_;
   const int64_t until_ms_;
+  const bool has_foreign_ids_;
   const std::set<SchemaKey> denied_;
   std::map<std::pair<schema::Part, schema::SchemaId>, Found> found_;
   std::set<SchemaKey> named_;
