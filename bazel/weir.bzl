@@ -129,6 +129,7 @@ def _program(rule, name, system, srcs, copts, deps, testonly, **kwargs):
             deps,
             testonly = testonly,
             alwayslink = True,
+            tags = [tag for tag in kwargs.get("tags", []) if tag == "manual"],
             visibility = ["//visibility:private"],
         )
         rule(
@@ -153,11 +154,22 @@ def weir_binary(name, srcs = [], copts = [], deps = [], testonly = False, **kwar
     _program(cc_binary, name, "//bazel:headers", srcs, _code() + copts, deps, testonly, **kwargs)
 
 def weir_test(name, srcs = [], deps = [], copts = [], size = "small", **kwargs):
-    """A GoogleTest; it comes with main()."""
+    """A GoogleTest; it comes with main().
+
+    If it has several sources NAME_test.cc, each is also a test NAME_test, which is built only when
+    it is named. The one that would have the name of the whole is NAME_test_alone.
+    """
     deps = deps + ["//bazel/libraries:gtest_main"]
     system = "//bazel:test_headers"
     copts = _code() + _UNOPTIMIZED + copts
     _program(cc_test, name, system, srcs, copts, deps, True, size = size, **kwargs)
+    tests = [src for src in srcs if src.endswith("_test.cc")]
+    shared = [src for src in srcs if src not in tests]
+    single = dict(kwargs, size = size, shard_count = None, tags = kwargs.get("tags", []) + ["manual"])
+    for test in tests if len(tests) > 1 else []:
+        stem = test[:-len(".cc")]
+        alone = stem + "_alone" if stem == name else stem
+        _program(cc_test, alone, system, [test] + shared, copts, deps, True, **single)
 
 def weir_fuzz_test(name, srcs, deps = [], copts = [], size = "small", **kwargs):
     """A parser fed with bytes that nobody meant: `srcs` define weir::fuzz::MakeTarget().
