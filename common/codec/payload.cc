@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/codec/payload.h"
+#include "common/codec/varint.h"
 
 #include <google/protobuf/io/coded_stream.h>
 
@@ -25,25 +26,12 @@ void PutVarint(uint64_t value, std::string* out) {
   out->push_back(static_cast<char>(value));
 }
 
-std::optional<uint64_t> TakeVarint(std::string_view* in) {
-  uint64_t value = 0;
-  for (int i = 0; i < kMaxVarintBytes && !in->empty(); ++i) {
-    const uint8_t byte = static_cast<uint8_t>(in->front());
-    in->remove_prefix(1);
-    // The tenth byte has room for one bit.
-    if (i == kMaxVarintBytes - 1 && byte > 1) return std::nullopt;
-    value |= static_cast<uint64_t>(byte & 0x7f) << (7 * i);
-    if (byte < 0x80) return value;
-  }
-  return std::nullopt;
-}
-
 // Moves past a field's value. Groups are not taken: proto3 has none.
 bool SkipValue(uint32_t wire, std::string_view* in) {
   uint64_t length = 0;
   switch (wire) {
     case kVarint:
-      return TakeVarint(in).has_value();
+      return TakeUnsignedVarint(in).has_value();
     case kFixed64:
       length = 8;
       break;
@@ -51,7 +39,7 @@ bool SkipValue(uint32_t wire, std::string_view* in) {
       length = 4;
       break;
     case kBytes: {
-      auto said = TakeVarint(in);
+      auto said = TakeUnsignedVarint(in);
       if (!said) return false;
       length = *said;
       break;
@@ -99,7 +87,7 @@ std::optional<Bytes> SplitPayload(const Bytes& message, int field,
   };
   while (!rest.empty()) {
     const char* begin = rest.data();
-    auto tag = TakeVarint(&rest);
+    auto tag = TakeUnsignedVarint(&rest);
     if (!tag || *tag > UINT32_MAX || *tag >> 3 == 0) return std::nullopt;
     const uint32_t wire = *tag & 7;
     if (static_cast<int64_t>(*tag >> 3) != field) {
@@ -107,7 +95,7 @@ std::optional<Bytes> SplitPayload(const Bytes& message, int field,
       continue;
     }
     if (wire != kBytes) return std::nullopt;
-    auto length = TakeVarint(&rest);
+    auto length = TakeUnsignedVarint(&rest);
     if (!length || *length > rest.size()) return std::nullopt;
     if (!parse_run(begin)) return std::nullopt;
     payload = message.Slice(static_cast<size_t>(rest.data() - message.data()), *length);

@@ -15,8 +15,9 @@ int64_t UnZigZag(uint64_t value) {
   return static_cast<int64_t>(value >> 1) ^ -static_cast<int64_t>(value & 1);
 }
 
-// The raw 7-bit groups, least significant first.
-std::optional<uint64_t> TakeGroups(std::string_view* in, size_t bytes_max) {
+}  // namespace
+
+std::optional<uint64_t> TakeUnsignedVarint(std::string_view* in, size_t bytes_max) {
   uint64_t value = 0;
   size_t available = std::min(in->size(), bytes_max);
   for (size_t i = 0; i < available; ++i) {
@@ -31,8 +32,6 @@ std::optional<uint64_t> TakeGroups(std::string_view* in, size_t bytes_max) {
   }
   return std::nullopt;
 }
-
-}  // namespace
 
 void AppendVarlong(int64_t value, std::string* out) {
   uint64_t rest = ZigZag(value);
@@ -53,14 +52,14 @@ size_t VarlongSize(int64_t value) {
 }
 
 std::optional<int64_t> TakeVarlong(std::string_view* in) {
-  auto groups = TakeGroups(in, kVarlongBytesMax);
+  auto groups = TakeUnsignedVarint(in, kVarlongBytesMax);
   if (!groups) return std::nullopt;
   return UnZigZag(*groups);
 }
 
 std::optional<int32_t> TakeVarint(std::string_view* in) {
   std::string_view rest = *in;
-  auto groups = TakeGroups(&rest, kVarintBytesMax);
+  auto groups = TakeUnsignedVarint(&rest, kVarintBytesMax);
   if (!groups || *groups > std::numeric_limits<uint32_t>::max()) return std::nullopt;
   *in = rest;
   return static_cast<int32_t>(UnZigZag(*groups));

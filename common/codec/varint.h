@@ -21,6 +21,9 @@ size_t VarlongSize(int64_t value);
 // than it may be, or too large for its width.
 std::optional<int32_t> TakeVarint(std::string_view* in);
 std::optional<int64_t> TakeVarlong(std::string_view* in);
+// Without the zig-zag.
+std::optional<uint64_t> TakeUnsignedVarint(std::string_view* in,
+                                           size_t bytes_max = kVarlongBytesMax);
 
 // The same for a number of one or two bytes, as nearly all in a record are; nothing for any other.
 inline std::optional<int32_t> TakeShortVarint(std::string_view* in) {
