@@ -3,8 +3,6 @@
 """Tiered storage in real processes with two threads each, with kcat at its defaults."""
 
 import json
-import signal
-import subprocess
 import sys
 import unittest
 from pathlib import Path
@@ -13,6 +11,7 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from tests.s3.store import Store
+from tests.stage.launcher import Launcher
 from tests.stage.stage import PATIENCE_S, Stage, eventually
 from tests.tiering.offload import TIERED
 
@@ -26,37 +25,20 @@ class Cluster(Stage):
     def __init__(self, store: Store) -> None:
         super().__init__()
         self._store = store
-        self._quorum = f"127.0.0.1:{self.free_ports()}"
-        self._ports: dict[int, int] = {}
-        self.nodes: dict[int, subprocess.Popen[bytes]] = {}
 
     def boot(self, *nodes: int) -> None:
-        self.start("weir-controller", "--id=1", "--data=c", f"--listen={self._quorum}", log="c.log")
-        self._ports = {node: self.free_ports() for node in nodes}
-        for node in nodes:
-            self.start_node(node)
-        self.environment["WEIR_BOOTSTRAP"] = self._addresses(0)
-        self.run("weir", "cluster", "init", "--controllers", self._quorum)
-        eventually(lambda: expect(self.weir("cluster", "info")["active_nodes"], len(nodes)))
+        self.nodes = nodes
+        flags = ["--threads=2", *self._store.flags()]
+        self.launcher = Launcher(self, ["c1"], [f"n{node}" for node in nodes], flags)
+        self.launcher.launch()
+        self.launcher.await_active_nodes()
         self.run(
             *("weir", "config", "set", "weir.remote.loss.window.ms=1000", "min.insync.replicas=1"),
             "weir.remote.backup.retention.ms=0",
         )
 
-    def _addresses(self, offset: int) -> str:
-        return ",".join(f"127.0.0.1:{port + offset}" for port in self._ports.values())
-
-    def start_node(self, node: int) -> None:
-        listeners = [
-            f"--{name}_listen=127.0.0.1:{self._ports[node] + offset}"
-            for offset, name in enumerate(("client", "internal", "kafka"))
-        ]
-        flags = (f"--id={node}", f"--data=n{node}", f"--controllers={self._quorum}", "--threads=2")
-        command = ("weir-storage", *flags, *listeners, *self._store.flags())
-        self.nodes[node] = self.start(*command, log=f"n{node}.log")
-
     def bootstrap_servers(self) -> str:
-        return self._addresses(2)
+        return self.launcher.addresses("kafka")
 
     def kcat(self, *words: str) -> tuple[str, ...]:
         return ("kcat", "-b", self.bootstrap_servers(), *words)
@@ -175,10 +157,9 @@ class Tiering(unittest.TestCase):
         leader, (newcomer,) = partition["leader"], set(cluster.nodes) - set(partition["replicas"])
         cluster.weir("partition", "reassign", f"moved/0={leader},{newcomer}", "--wait=100")
 
-        cluster.nodes[leader].send_signal(signal.SIGKILL)
-        cluster.nodes[leader].wait()
+        cluster.launcher.kill(f"n{leader}")
         self.addCleanup(cluster.await_health)
-        self.addCleanup(cluster.start_node, leader)
+        self.addCleanup(cluster.launcher.start_process, f"n{leader}")
         eventually(
             lambda: expect(cluster.weir("partition", "list", "moved")[0]["leader"], newcomer)
         )
