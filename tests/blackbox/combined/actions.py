@@ -90,7 +90,7 @@ def elect_uncleanly(run: Deployment) -> None:
     tiered = (run.events()["tiering"] or {}).get("partitions", [])
     ends = {each["partition"]: each["remote_end"] for each in tiered}
     run.processes.kill(*others)
-    run.processes.start(survivor)
+    run.processes.start_process(survivor)
 
     def elect() -> None:
         (result,) = run.weir("partition", "elect", name, "--unclean", "--yes")
@@ -98,7 +98,7 @@ def elect_uncleanly(run: Deployment) -> None:
 
     eventually(elect)
     run.history.note("election", partition, ends.get(partition.number) or 0, since, now())
-    run.processes.start(*others)
+    run.processes.start_process(*others)
     run.await_replicas()
     eventually(partial(_abort_hanging_transactions, run, name))
     run.start_applications()
@@ -148,7 +148,7 @@ def kill(run: Deployment) -> None:
     victim = run.random.choice((CONTROLLER, *NODES))
     run.processes.kill(victim)
     run.run_for(0, 3)
-    run.processes.start(victim)
+    run.processes.start_process(victim)
     run.await_replicas()
 
 

@@ -32,7 +32,7 @@ class Deployment:
         self.processes = workload.processes
         self.history = workload.history
         self.features = workload.features
-        self.weir = workload.processes.weir
+        self.weir = workload.processes.ask
         self.installed_at = 0
         self._topic_numbers: dict[str, int] = {}
         self._workers: list[Worker] = []

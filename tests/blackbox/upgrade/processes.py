@@ -11,13 +11,13 @@ from tests.blackbox.cluster import CONTROLLERS
 from tests.blackbox.combined.processes import Processes
 from tests.stage.stage import PATIENCE_S, PROGRAMS
 
-CONSOLE_PORT = 3
 # A proxy of the caller's could not reach these nodes.
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 class MixedProcesses(Processes):
     controllers = CONTROLLERS
+    listeners = (*Processes.listeners, "console")
 
     def install(self, release: Path) -> None:
         """Replaces the programs and restarts nothing, as installing the packages does."""
@@ -29,28 +29,22 @@ class MixedProcesses(Processes):
     def restart_gracefully(self, name: str) -> None:
         """Does what `systemctl restart` does, and waits as the manual says."""
         self.expect_running()
-        process = self._running.pop(name)
-        process.terminate()
-        assert process.wait(PATIENCE_S) == 0, f"{name} has stopped with {process.returncode}"
-        self.start(name)
+        self.stop_process(name)
+        self.start_process(name)
         self.await_health()
 
     def await_health(self) -> None:
-        self.weir("cluster", "health", "--wait", PATIENCE_S - 10)
-
-    def expect_running(self) -> None:
-        for name, process in self._running.items():
-            assert process.poll() is None, f"{name} has ended by itself, with {process.returncode}"
+        self.ask("cluster", "health", "--wait", PATIENCE_S - 10)
 
     def runs(self, name: str, release: Path) -> bool:
         program = PROGRAMS["weir-controller" if name in CONTROLLERS else "weir-storage"]
         # For a program of another architecture, /proc/PID/exe is the emulator.
-        mapped = Path(f"/proc/{self._running[name].pid}/maps").read_text()
+        mapped = Path(f"/proc/{self.running[name].pid}/maps").read_text()
         return f" {(release / program).resolve()}\n" in mapped
 
     def call(self, node: str, method: str, **request: object) -> Any:
         """Calls the admin API through this node. `weir` would choose a node by itself."""
-        url = f"http://{self._address(node, CONSOLE_PORT)}/api/weir.admin.v1.{method}"
+        url = f"http://{self.address(node, 'console')}/api/weir.admin.v1.{method}"
         headers = {"Content-Type": "application/json"}
         post = urllib.request.Request(url, json.dumps(request).encode(), headers)
         try:
@@ -58,6 +52,3 @@ class MixedProcesses(Processes):
                 return json.load(response)
         except urllib.error.HTTPError as error:
             raise AssertionError(f"{method} through {node}: {error.read().decode()}") from None
-
-    def _node(self, name: str) -> list[str]:
-        return [*super()._node(name), f"--console_listen={self._address(name, CONSOLE_PORT)}"]
