@@ -22,6 +22,7 @@ from tests.schemas.registry import CONTENT_TYPE, PlainCluster, Registry
 from tests.stage.stage import PATIENCE_S, eventually
 
 NODE = 1
+PROCESS = f"n{NODE}"
 WRITERS = 200
 CONNECTIONS = (1, 8, 64, 1000)
 STARTS = 5
@@ -80,10 +81,9 @@ def figure(pattern: str, text: str) -> float:
 
 def seconds_to_start(cluster: PlainCluster, last_id: int) -> float:
     """From the process's start until it serves the schema that was registered last."""
-    cluster.running[NODE].terminate()
-    cluster.running[NODE].wait(PATIENCE_S)
+    cluster.launcher.stop_process(PROCESS)
     began = time.monotonic()
-    cluster.start_node(NODE)
+    cluster.launcher.start_process(PROCESS)
     registry = cluster.registry(NODE)
     while time.monotonic() - began < PATIENCE_S:
         try:
@@ -96,7 +96,7 @@ def seconds_to_start(cluster: PlainCluster, last_id: int) -> float:
 
 def print_start_and_memory(cluster: PlainCluster, schemas: int) -> None:
     start = statistics.median(seconds_to_start(cluster, schemas) for _ in range(STARTS))
-    status = Path(f"/proc/{cluster.running[NODE].pid}/status").read_text()
+    status = Path(f"/proc/{cluster.launcher.running[PROCESS].pid}/status").read_text()
     metrics = Registry(cluster.port(NODE, "http")).send("GET /metrics")[1].decode()
     counted = figure("weir_schema_registry_bytes", metrics) / 2**20
     resident = figure("VmRSS:", status) / 1024
@@ -104,7 +104,7 @@ def print_start_and_memory(cluster: PlainCluster, schemas: int) -> None:
 
 
 def print_lookups(cluster: PlainCluster, schemas: int, connections: int, seconds: int) -> None:
-    pid = cluster.running[NODE].pid
+    pid = cluster.launcher.running[PROCESS].pid
     load = ["--threads=1", f"--connections={connections}", f"--duration={seconds}s"]
     url = f"http://{cluster.address(NODE)}"
     before = cpu_seconds(pid)

@@ -5,15 +5,14 @@ import base64
 import http.client
 import json
 import ssl
-import subprocess
 from collections.abc import Sequence
 from typing import Any
 
 from tests.security.cluster import HOST, SecureCluster
+from tests.stage.launcher import Launcher
 from tests.stage.stage import PATIENCE_S, Stage
 
 CONTENT_TYPE = "application/vnd.schemaregistry.v1+json"
-LISTENERS = ("client", "internal", "kafka", "http", "schema_registry")
 
 
 class Registry:
@@ -72,54 +71,34 @@ def basic(user: str, password: str) -> str:
     return "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
 
 
+class RegistryLauncher(Launcher):
+    listeners = (*Launcher.listeners, "http", "schema_registry")
+
+
 class PlainCluster(Stage):
     """One controller and some nodes, numbered from 1. `weir(...)` acts on it."""
 
     def __init__(self, nodes: int = 3, flags: Sequence[str] = ()) -> None:
         super().__init__()
         self.nodes = range(1, nodes + 1)
-        self.running: dict[int, subprocess.Popen[bytes]] = {}
-        self._flags = flags
-        self._controller = f"{HOST}:{self.free_ports()}"
-        self._ports = {node: self.free_ports() for node in self.nodes}
-        self.environment["WEIR_BOOTSTRAP"] = ",".join(self.address(n, "client") for n in self.nodes)
+        self.launcher = RegistryLauncher(self, ["c1"], [f"n{node}" for node in self.nodes], flags)
 
     def port(self, node: int, listener: str = "schema_registry") -> int:
-        return self._ports[node] + LISTENERS.index(listener)
+        return self.launcher.port(f"n{node}", listener)
 
     def address(self, node: int, listener: str = "schema_registry") -> str:
         return f"{HOST}:{self.port(node, listener)}"
 
     def bootstrap(self) -> "PlainCluster":
-        listen = f"--listen={self._controller}"
-        self.start("weir-controller", "--id=1", "--data=c1", listen, log="c1.log")
-        for node in self.nodes:
-            self.start_node(node)
-        self.run("weir", "cluster", "init", "--controllers", self._controller, "--wait", "30")
-        for node in self.nodes:
-            own = self.address(node, "client")
-            self.run("weir", "--bootstrap", own, "cluster", "health", "--wait", "60")
+        self.launcher.launch("--wait=30")
+        self.launcher.await_health_through_each_node()
         return self
-
-    def node_command(self, node: int) -> list[str]:
-        return [
-            "weir-storage",
-            f"--id={node}",
-            f"--data=n{node}",
-            f"--controllers={self._controller}",
-            *(f"--{each}_listen={self.address(node, each)}" for each in LISTENERS),
-            *self._flags,
-        ]
-
-    def start_node(self, node: int) -> None:
-        self.running[node] = self.start(*self.node_command(node), log=f"n{node}.log")
 
     def kill_leader(self) -> int:
         """Kills the node that leads the registry's log, and returns it."""
         [partition] = self.weir("partition", "list", "__weir_schemas")
         leader = int(partition["leader"])
-        self.running[leader].kill()
-        self.running[leader].wait()
+        self.launcher.kill(f"n{leader}")
         return leader
 
     def registry(self, node: int) -> Registry:
@@ -131,12 +110,10 @@ class PlainCluster(Stage):
 class SecuredCluster(SecureCluster):
     """Its registry has the client listener's protocol, which is SASL_SSL."""
 
-    def registry_port(self, name: str) -> int:
-        return self.port(name, "internal") + 9
+    listeners = (*SecureCluster.listeners, "schema_registry")
 
-    def command(self, name: str) -> list[str]:
-        listen = f"--schema_registry_listen={HOST}:{self.registry_port(name)}"
-        return super().command(name) + ([listen] if name in self.nodes else [])
+    def registry_port(self, name: str) -> int:
+        return self.port(name, "schema_registry")
 
     def registry(self, name: str, login: str = "", certificate: str = "") -> Registry:
         tls = ssl.create_default_context(cafile=self.ca)

@@ -19,6 +19,7 @@ class Listener(unittest.TestCase):
         eventually(lambda: cls.cluster.registry(1).call("GET /subjects"))
 
     def test_a_bad_flag_ends_the_node_with_its_name(self):
+        command = self.cluster.launcher.command("n1")
         for flags, words in (
             (["--schema_registry_listen=8081"], "--schema_registry_listen: '8081' is not host:"),
             (["--schema_registry_memory_mib=0"], "--schema_registry_memory_mib is from 1"),
@@ -29,7 +30,7 @@ class Listener(unittest.TestCase):
         ):
             free = ["--client_listen=127.0.0.1:0", "--internal_listen=127.0.0.1:0"]
             ended = subprocess.run(
-                [*self.cluster.node_command(1), "--data=spare", "--http_listen=", *free, *flags],
+                [*command, "--data=spare", "--http_listen=", *free, *flags],
                 cwd=self.cluster.folder,
                 env=self.cluster.environment,
                 capture_output=True,
@@ -89,7 +90,7 @@ class Listener(unittest.TestCase):
             self.assertEqual(self.cluster.registry(node).call("GET /schemas"), entries)
         entries = self.register_and_read(others, "after", 6) + entries
         self.assertEqual(len({entry["id"] for entry in entries}), 36)
-        self.cluster.start_node(leader)
+        self.cluster.launcher.start_process(f"n{leader}")
         returned = self.cluster.registry(leader)
         eventually(lambda: returned.call("GET /subjects"))
         self.assertEqual(returned.call("GET /schemas"), entries)

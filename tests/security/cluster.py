@@ -19,18 +19,19 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from tests.stage.launcher import HOST, Launcher
 from tests.stage.stage import PATIENCE_S, Stage, eventually
 
 CLUSTER = "test"
-HOST = "127.0.0.1"
 KAFKA_LISTENERS = ("SASL_SSL", "SSL", "SASL_PLAINTEXT")
-# A process has ten ports. A controller's gRPC port is "internal".
-PORTS = ("internal", "client", "http", *KAFKA_LISTENERS)
 Settings = dict[str, Any]
 
 
-class SecureCluster:
+class SecureCluster(Launcher):
     """Later flags override earlier ones, so `flags` and `node_flags` can change any default."""
+
+    listeners: tuple[str, ...] = ("internal", "client", "http")
+    more_ports = KAFKA_LISTENERS
 
     def __init__(
         self,
@@ -40,19 +41,15 @@ class SecureCluster:
         flags: Sequence[str] = (),
         node_flags: Sequence[str] = (),
     ) -> None:
-        self.stage = stage
-        self.controllers = [f"c{number + 1}" for number in range(controllers)]
-        self.nodes = [f"n{number + 1}" for number in range(nodes)]
+        quorum = [f"c{number + 1}" for number in range(controllers)]
+        super().__init__(stage, quorum, [f"n{number + 1}" for number in range(nodes)], node_flags)
         self.certs = stage.folder / "certs"
         self.ca = self.certs / "ca.crt"
-        self.running: dict[str, subprocess.Popen[bytes]] = {}
         self.passwords: dict[str, str] = {}
         self._barriers = 0
         self._flags = flags
-        self._node_flags = node_flags
-        self._ports = {name: stage.free_ports() for name in self.controllers + self.nodes}
         stage.run("weir", "cert", "init", "--dir", self.certs, "--cluster", CLUSTER)
-        for name in self._ports:
+        for name in self.names:
             role = "node" if name in self.nodes else "controller"
             self.issue(f"{role} {name[1:]} --host {HOST}")
 
@@ -60,20 +57,15 @@ class SecureCluster:
         """`weir cert issue WORDS`, into `certs`."""
         self.stage.run("weir", "cert", "issue", *shlex.split(words), "--dir", self.certs)
 
-    def port(self, name: str, listener: str) -> int:
-        return self._ports[name] + PORTS.index(listener)
-
-    def address(self, name: str, listener: str) -> str:
-        return f"{HOST}:{self.port(name, listener)}"
-
     def bootstrap(self, listener: str = "SASL_SSL") -> str:
-        return ",".join(self.address(name, listener) for name in self.nodes)
+        return self.addresses(listener)
 
-    def command(self, name: str) -> list[str]:
+    def data_directories(self, name: str) -> str:
+        return f"{name}/a,{name}/b" if name in self.nodes else name
+
+    def flags(self, name: str) -> list[str]:
         role = "node" if name in self.nodes else "controller"
         shared = [
-            f"--id={name[1:]}",
-            f"--http_listen={self.address(name, 'http')}",
             f"--tls_cert={self.certs}/{role}-{{id}}.crt",
             f"--tls_key={self.certs}/{role}-{{id}}.key",
             f"--tls_ca={self.ca}",
@@ -82,45 +74,23 @@ class SecureCluster:
             "--super_users=User:admin",
         ]
         if role == "controller":
-            own = [f"--data={name}", f"--listen={self.address(name, 'internal')}"]
-            return ["weir-controller", *shared, *own, *self._flags]
+            return [*shared, f"--http_listen={self.address(name, 'http')}", *self._flags]
         kafka = ",".join(f"{each}://{self.address(name, each)}" for each in KAFKA_LISTENERS)
-        own = [
-            f"--data={name}/a,{name}/b",
-            "--threads=2",
-            f"--controllers={self._quorum()}",
-            f"--client_listen={self.address(name, 'client')}",
-            f"--internal_listen={self.address(name, 'internal')}",
-            f"--kafka_listen={kafka}",
-            "--listener_security=client=SASL_SSL",
-        ]
-        return ["weir-storage", *shared, *own, *self._flags, *self._node_flags]
+        own = ["--threads=2", f"--kafka_listen={kafka}", "--listener_security=client=SASL_SSL"]
+        return [*shared, *own, *self._flags]
 
-    def _quorum(self) -> str:
-        return ",".join(self.address(name, "internal") for name in self.controllers)
+    def ask(self, *words: str) -> Any:
+        return self.weir_json(shlex.join(words))
 
     def start(self) -> "SecureCluster":
         """Starts all processes, bootstraps the cluster, and waits until every node serves."""
-        for name in self._ports:
-            self.start_process(name)
         try:
-            self.weir(f"cluster init --controllers {self._quorum()} --wait 30")
-            for name in self.nodes:
-                self.weir(f"--bootstrap {self.address(name, 'client')} cluster health --wait 60")
+            self.launch("--wait=30")
+            self.await_health_through_each_node()
         except AssertionError as error:
-            error.add_note("\n".join(f"{name}: {self.log(name)[-2000:]}" for name in self._ports))
+            error.add_note("\n".join(f"{name}: {self.log(name)[-2000:]}" for name in self.names))
             raise
         return self
-
-    def start_process(self, name: str, *flags: str) -> None:
-        self.running[name] = self.stage.start(*self.command(name), *flags, log=f"{name}.log")
-
-    def stop_process(self, name: str) -> None:
-        self.running[name].terminate()
-        assert self.running[name].wait(PATIENCE_S) == 0, self.log(name)
-
-    def log(self, name: str) -> str:
-        return (self.stage.folder / f"{name}.log").read_text(errors="replace")
 
     def metrics(self, name: str) -> str:
         """Only while the HTTP port is PLAINTEXT and lets anonymous callers read metrics."""
@@ -133,7 +103,7 @@ class SecureCluster:
         self, *command: str | Path, user: str = "admin", stdin: str = ""
     ) -> subprocess.CompletedProcess[str]:
         """Runs any program. `weir` logs in by the user's password, or else by its certificate."""
-        login = {"WEIR_BOOTSTRAP": self.bootstrap("client"), "WEIR_CLI_TLS_CA": str(self.ca)}
+        login = {"WEIR_CLI_TLS_CA": str(self.ca)}
         if user in self.passwords:
             login |= {"WEIR_CLI_USER": user, "WEIR_CLI_PASSWORD": self.passwords[user]}
         elif user:

@@ -80,12 +80,8 @@ class SecuredWeir(clusters.Cluster):
         topic_id = self.weir.weir_json(f"topic describe {topic}")["topic_id"]
         return list(self.dir.glob(f"n*/*/partitions/{topic_id}-*"))
 
-    def _kill(self, name: str) -> None:
-        self.weir.running[name].kill()
-        self.weir.running[name].wait()
-
     def kill(self, kafka_endpoint: str) -> None:
-        self._kill(self.weir.nodes[self.kafka_bootstrap.split(",").index(kafka_endpoint)])
+        self.weir.kill(self.weir.nodes[self.kafka_bootstrap.split(",").index(kafka_endpoint)])
 
     def kill_busiest(self) -> None:
         """The node that leads the most partitions, and the active controller."""
@@ -93,19 +89,19 @@ class SecuredWeir(clusters.Cluster):
             each["leader"] for each in self.weir.weir_json("partition list")
         )
         controller = self.weir.weir_json("quorum status")["leader"]
-        self._kill(f"n{leaders.most_common(1)[0][0]}")
-        self._kill(f"c{controller}")
+        self.weir.kill(f"n{leaders.most_common(1)[0][0]}")
+        self.weir.kill(f"c{controller}")
 
     def kill_leader(self, topic: str, with_controller: bool) -> None:
         leader = self.weir.weir_json(f"partition list {topic}")[0]["leader"]
         controller = self.weir.weir_json("quorum status")["leader"]
-        self._kill(f"n{leader}")
+        self.weir.kill(f"n{leader}")
         if with_controller:
-            self._kill(f"c{controller}")
+            self.weir.kill(f"c{controller}")
 
     def restart_killed(self) -> None:
-        for name, process in list(self.weir.running.items()):
-            if process.poll() is not None:
+        for name in self.weir.names:
+            if name not in self.weir.running or self.weir.running[name].poll() is not None:
                 self.weir.start_process(name)
 
     def healthy(self) -> None:

@@ -32,9 +32,7 @@ def start_cluster(stage, nodes):
 
 
 def crash(cluster, name):
-    cluster.running[name].kill()
-    cluster.running[name].wait()
-    (cluster.stage.folder / f"{name}.log").rename(cluster.stage.folder / f"{name}-killed.log")
+    cluster.kill(name)
     cluster.start_process(name)
 
 
