@@ -219,6 +219,19 @@ def table(head: list[str], rows: list[list[str]]) -> str:
     return "\n" + "".join(f"| {' | '.join(line)} |\n" for line in lines) if rows else ""
 
 
+def section(title: str, clients: list[str], rows: list[list[str]]) -> str:
+    """The steps that passed everywhere as a list, and the others as a table."""
+    if not rows:
+        return ""
+    passed = [row for row in rows if set(row[1:]) == {"yes"}]
+    text = f"\n## Tested: {title}\n"
+    if passed:
+        text += f"\nThese pass with {', '.join(clients)}:\n\n" if clients else "\nThese pass:\n\n"
+        text += "".join(f"- {row[0].removeprefix(f'{title}: ')}\n" for row in passed)
+    others = [row for row in rows if row not in passed]
+    return text + table(["Other steps", *(clients or ["Passes"])], others)
+
+
 def page(trial: Trial, of_clients: Results, of_others: Results) -> str:
     version = "Kafka 4.4.0" if trial.options.against == "kafka" else "Weir"
     version += " (SASL_SSL, with ACLs)" if trial.options.secure else ""
@@ -229,11 +242,12 @@ def page(trial: Trial, of_clients: Results, of_others: Results) -> str:
                          ("share groups", list(share_steps.STEPS))):
         done = [step for step in names if any(step in each for each in of_clients.values())]
         tried = {name: each for name, each in of_clients.items() if each.keys() & done}
-        text += table([title, *tried],
-                      [[step, *(each[step] for each in tried.values())] for step in done])
+        text += section(title, list(tried),
+                        [[step, *(each[step] for each in tried.values())] for step in done])
     for title, ended in of_others.items():
-        text += table([title, ""], [list(each) for each in ended.items()])
-        text += trial.remarks.get(title, "") if ended else ""
+        text += section(title, [], [list(each) for each in ended.items()])
+        if ended and title in trial.remarks:
+            text += "\nIts pitfalls are:\n" + trial.remarks[title]
     if trial.troubles:
         text += "\n## What failed\n\n" + "".join(f"- {each}\n" for each in trial.troubles)
     return text

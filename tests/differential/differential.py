@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Sends the same seeded requests to one node of Weir and to one Apache Kafka broker, and compares
-the responses. Exits 1 on a difference that docs/reference/kafka-differences.md lacks, or if
-an API that Weir serves was never asked.
+the responses. Exits 1 on a difference that intended.txt lacks, or if an API that Weir serves was
+never asked.
 
 Needs Java 17, Maven, kcat, and `bazel build //cli:weir //controller //storage`.
 """
@@ -27,6 +27,7 @@ from transcript import CASES, Transcript
 
 ROOT = Path(__file__).resolve().parents[2]
 TABLE = ROOT / "docs/reference/kafka-differences.md"
+INTENDED = ROOT / "tests/differential/intended.txt"
 sys.path.append(str(ROOT / "bench" / "records"))
 clusters = importlib.import_module("clusters")
 secured_clusters = importlib.import_module("secured_clusters")
@@ -92,9 +93,15 @@ class Broker:
 
 
 def intended_differences(is_secured):
-    """The patterns in the table's last column, for "case/API/label/field"."""
-    rows = [line for line in TABLE.read_text("utf-8").splitlines() if line.startswith("|")]
-    patterns = [pattern for row in rows for pattern in re.findall("`(.+?)`", row.split("|")[-2])]
+    """The patterns for "case/API/label/field". Each belongs to a row of the manual's table."""
+    table = TABLE.read_text("utf-8")
+    patterns = []
+    for line in INTENDED.read_text("utf-8").splitlines():
+        if line.startswith("|"):
+            if f"\n{line}" not in table:
+                sys.exit(f"{INTENDED.name} names a row that {TABLE.name} lacks: {line}")
+        elif line and not line.startswith("#"):
+            patterns.append(line)
     return [p.removeprefix("secured:") for p in patterns if is_secured or "secured:" not in p]
 
 

@@ -205,9 +205,16 @@ class Processes(unittest.TestCase):
 
     def test_the_manual_has_every_flag(self) -> None:
         programs = ("weir-controller", "weir-storage")
-        self.assert_page(
-            "flags.md", {p: self.stage.run(p, "--print_flags=markdown") for p in programs}
+        controller, node = (
+            self.stage.run(p, "--print_flags=markdown").splitlines(keepends=True) for p in programs
         )
+        head = node[:2]
+        parts = {
+            "Both programs": [row for row in node[2:] if row in controller],
+            "weir-controller": [row for row in controller if row not in node],
+            "weir-storage": [row for row in node if row not in controller],
+        }
+        self.assert_page("flags.md", {t: "".join(head + rows) for t, rows in parts.items()})
 
     def count_an_invalid_record(self) -> None:
         self.stage.run("weir", "produce", "jobs", given="no schema\n")
