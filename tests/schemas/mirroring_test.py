@@ -86,6 +86,8 @@ class Mirroring(unittest.TestCase):
         eventually(lambda: shows('["x"]'))
         recreate(2)
         eventually(lambda: shows('["x"]\n["xx"]'))
+        guid = "GET /schemas/guids/" + old.call("GET /subjects/orders-value/versions/1")["guid"]
+        self.assertEqual(new.call(guid)["references"], old.call(guid)["references"])
         source.run("weir", "produce", "orders", given="\0\0\0\0\5lost")
         eventually(lambda: shows("lost"))
         printed = target.run("sh", "-c", "weir mirror failover dr -y 2>&1")

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/schemas/core/queries.h"
 
+#include <algorithm>
+#include <set>
 #include <variant>
 
 #include "storage/features/schemas/core/subject.h"
@@ -36,10 +38,30 @@ bool HasSubject(const State& state, const std::string& subject) {
   return first != state.versions.end() && first->first.subject == subject;
 }
 
+bool ReferencesReplaced(const State& state, const SchemaKey& key) {
+  std::set<SchemaKey> seen = {key};
+  for (std::vector<SchemaKey> open = {key}; !open.empty();) {
+    const SchemaKey from = open.back();
+    open.pop_back();
+    for (const auto& reference : StoredAt(state, from).schema().references()) {
+      const VersionKey target = TargetOf(reference, from.context);
+      if (target.subject.ends_with(kReplacedSuffix)) return true;
+      const Version* version = state.versions.Find(target);
+      if (version == nullptr) continue;
+      if (const SchemaKey next = SchemaKeyOf(target, *version); seen.insert(next).second)
+        open.push_back(next);
+    }
+  }
+  return false;
+}
+
 std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid, std::string_view name,
                                     int64_t until_ms) {
   std::vector<SchemaKey> keys = Linked(state.by_guid, Digest{guid});
   std::erase_if(keys, [&](const SchemaKey& key) { return !WasUnder(state, key, "", until_ms); });
+  // A GUID covers only the names of references, so a recreated schema can have the old one's.
+  std::ranges::sort(
+      keys, {}, [&](const auto& key) { return std::pair(ReferencesReplaced(state, key), key); });
   for (const SchemaKey& key : keys) {
     if (WasUnder(state, key, name, until_ms)) return key;
   }
