@@ -112,6 +112,15 @@ class Migrants(unittest.TestCase):
         self.assertIn("in the topic's context", self.send("placed", 904, b"\x0e"))
         self.cluster.run("weir", "produce", "placed", "--value-schema", given='{"cents": 1}')
 
+    def test_a_shared_guid_is_looked_up_in_the_named_context(self):
+        uses = [{"name": "Inner", "subject": "twin-inner", "version": 1}]
+        outer = body({"type": "array", "items": "Inner"}, references=uses)
+        for context, field in (("", "views"), (":.twin:", "cents")):
+            self.post(f"{context}twin-inner", body(record("Inner", field)))
+            guid = self.post(f"{context}twin-outer", outer)["guid"]
+        found = self.registry.call(f"GET /contexts/.twin/schemas/guids/{guid}?format=resolved")
+        self.assertIn("cents", found["schema"])
+
     def test_no_context_is_guessed_in_silence(self):
         self.import_one("clicks", 905, body(record("Click", "views")))
         self.import_one(":.old:refunds", 905, body(record("Refund", "cents")))

@@ -55,15 +55,18 @@ bool ReferencesReplaced(const State& state, const SchemaKey& key) {
   return false;
 }
 
-std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid, std::string_view name,
-                                    int64_t until_ms) {
+std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid,
+                                    const SubjectParts& subject, int64_t until_ms) {
   std::vector<SchemaKey> keys = Linked(state.by_guid, Digest{guid});
   std::erase_if(keys, [&](const SchemaKey& key) { return !WasUnder(state, key, "", until_ms); });
-  // A GUID covers only the names of references, so a recreated schema can have the old one's.
+  // A GUID covers only the names of references, so different schemas can share it.
+  const auto is_elsewhere = [&](const SchemaKey& key) { return key.context != subject.context; };
+  if (subject.is_qualified && !std::ranges::all_of(keys, is_elsewhere))
+    std::erase_if(keys, is_elsewhere);
   std::ranges::sort(
       keys, {}, [&](const auto& key) { return std::pair(ReferencesReplaced(state, key), key); });
   for (const SchemaKey& key : keys) {
-    if (WasUnder(state, key, name, until_ms)) return key;
+    if (WasUnder(state, key, subject.name, until_ms)) return key;
   }
   return keys.empty() ? std::nullopt : std::optional(keys.front());
 }
@@ -103,8 +106,7 @@ Outcome<FoundVersion> FindVersion(const State& state, const std::string& subject
 std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& id,
                                     std::string_view subject, int64_t until_ms) {
   const SubjectParts parts = PartsOf(subject);
-  if (const Uuid* guid = std::get_if<Uuid>(&id))
-    return FindByGuid(state, *guid, parts.name, until_ms);
+  if (const Uuid* guid = std::get_if<Uuid>(&id)) return FindByGuid(state, *guid, parts, until_ms);
   const SchemaKey named{std::string(parts.context), std::get<int32_t>(id)};
   const bool has_contexts = state.next_ids.size() > (state.next_ids.Contains("") ? 1U : 0U);
   if (has_contexts && !parts.is_qualified && !parts.name.empty()) {

@@ -66,6 +66,7 @@ v1::GetSchemaRequest Arguments::SchemaByGuid() {
   if (variables_.front().empty()) Fail(Code::kSchemaNotFound, "the GUID is empty");
   v1::GetSchemaRequest request;
   request.set_guid(std::string(variables_.front()));
+  request.set_subject(InContext(""));
   request.set_serialized(IsSerialized());
   request.set_resolved(IsResolved());
   return request;
