@@ -27,6 +27,7 @@ VersionKey KeyOf(const v1::ListSubjectsResponse::Subject& item) { return KeyOf(i
 template <class Request, class Response>
 Call<Response> ListShown(Registry* registry, const SubjectAccess* access, Operation operation,
                          Request request, Outcome<Response> (*list)(const State&, const Request&)) {
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): It changes while this waits.
   const State state = registry->state();
   const int size =
       request.page_size() == 0 ? kPageSizeDefault : std::min(request.page_size(), kPageSizeMax);
