@@ -120,6 +120,7 @@ class Migrants(unittest.TestCase):
             guid = self.post(f"{context}twin-outer", outer)["guid"]
         found = self.registry.call(f"GET /contexts/.twin/schemas/guids/{guid}?format=resolved")
         self.assertIn("cents", found["schema"])
+        self.assertEqual(self.registry.error(f"GET /contexts/.none/schemas/guids/{guid}")[0], 40403)
 
     def test_no_context_is_guessed_in_silence(self):
         self.import_one("clicks", 905, body(record("Click", "views")))

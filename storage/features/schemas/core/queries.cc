@@ -57,14 +57,16 @@ bool ReferencesReplaced(const State& state, const SchemaKey& key) {
 
 std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid,
                                     const SubjectParts& subject, int64_t until_ms) {
-  std::vector<SchemaKey> keys = Linked(state.by_guid, Digest{guid});
+  std::vector<SchemaKey> keys = SchemasWithGuid(state, guid);
   std::erase_if(keys, [&](const SchemaKey& key) { return !WasUnder(state, key, "", until_ms); });
   // A GUID covers only the names of references, so different schemas can share it.
   const auto is_elsewhere = [&](const SchemaKey& key) { return key.context != subject.context; };
-  if (subject.is_qualified && !std::ranges::all_of(keys, is_elsewhere))
+  const auto has_references = [&](const SchemaKey& key) {
+    return StoredAt(state, key).schema().references_size() > 0;
+  };
+  if (subject.is_qualified &&
+      (!std::ranges::all_of(keys, is_elsewhere) || std::ranges::any_of(keys, has_references)))
     std::erase_if(keys, is_elsewhere);
-  std::ranges::sort(
-      keys, {}, [&](const auto& key) { return std::pair(ReferencesReplaced(state, key), key); });
   for (const SchemaKey& key : keys) {
     if (WasUnder(state, key, subject.name, until_ms)) return key;
   }
@@ -72,6 +74,13 @@ std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid,
 }
 
 }  // namespace
+
+std::vector<SchemaKey> SchemasWithGuid(const State& state, const Uuid& guid) {
+  std::vector<SchemaKey> keys = Linked(state.by_guid, Digest{guid});
+  std::ranges::sort(
+      keys, {}, [&](const auto& key) { return std::pair(ReferencesReplaced(state, key), key); });
+  return keys;
+}
 
 std::vector<FoundVersion> VersionsOf(const State& state, const std::string& subject,
                                      Deleted deleted) {

@@ -22,7 +22,7 @@ std::string IdText(const schema::SchemaId& id) {
 
 // Each context has its own ids, and a record does not say which one its producer uses.
 std::vector<SchemaKey> SchemasWith(const State& state, const schema::SchemaId& id) {
-  if (const Uuid* guid = std::get_if<Uuid>(&id)) return Linked(state.by_guid, Digest{*guid});
+  if (const Uuid* guid = std::get_if<Uuid>(&id)) return SchemasWithGuid(state, *guid);
   std::vector<SchemaKey> keys;
   for (const auto& [context, next_id] : state.next_ids) {
     SchemaKey key{context, std::get<int32_t>(id)};
