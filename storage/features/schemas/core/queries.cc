@@ -139,7 +139,10 @@ ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_vi
     const bool is_there = HasSubject(state, Canonical(subject, context));
     if (is_there && !is_here) return ContextDoubt::kElsewhere;
     const StoredPtr* rival = state.schemas.Find({context, key.id});
-    if (rival == nullptr || AreIdentical(**rival, StoredAt(state, key))) continue;
+    if (rival == nullptr) continue;
+    // Equal references can name different schemas in each context.
+    if (AreIdentical(**rival, StoredAt(state, key)) && (*rival)->schema().references().empty())
+      continue;
     if (!is_own || is_there || context.empty()) doubt = ContextDoubt::kAmbiguous;
   }
   return doubt;
