@@ -90,9 +90,7 @@ bool SnapshotDecoder::MayBeForeign(const schema::SchemaId& id, schema::Part part
   if (number == nullptr) return true;
   // Many keys are serialized longs, which begin like an id.
   const std::string& subject = subjects_[std::to_underlying(part)];
-  const auto first = state_.versions.LowerBound({subject, 0});
-  const bool has_subject = first != state_.versions.end() && first->first.subject == subject;
-  return *number > 0 && (part == schema::Part::kValue || has_subject);
+  return *number > 0 && (part == schema::Part::kValue || HasSubject(state_, subject));
 }
 
 const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, schema::Part part) {
@@ -104,12 +102,11 @@ const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, 
   if (found_.size() == kFoundSchemasMax) found_.clear();
   Found& found = found_[{part, id}];
   found.id = key->id;
+  const ContextDoubt doubt =
+      std::holds_alternative<int32_t>(id) ? DoubtAbout(state_, *key, subject) : ContextDoubt::kNone;
   // A route does not doubt, or a registration in any other context could change what it copies.
-  if (style_ == schema::JsonStyle::kExact && std::holds_alternative<int32_t>(id))
-    found.doubt = DoubtAbout(state_, *key, subject);
-  found.is_outdated = key != FindSchema(state_, id, subject) ||
-                      (std::holds_alternative<int32_t>(id) &&
-                       DoubtAbout(state_, *key, subject) == ContextDoubt::kElsewhere);
+  if (style_ == schema::JsonStyle::kExact) found.doubt = doubt;
+  found.is_outdated = key != FindSchema(state_, id, subject) || doubt == ContextDoubt::kElsewhere;
   if (!denied_.contains(*key)) found.schema = parsed_.Get(state_, *key);
   return &found;
 }

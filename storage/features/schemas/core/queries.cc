@@ -33,11 +33,6 @@ bool BelongsTo(const State& state, const SchemaKey& key, std::string_view name, 
          WasUnder(state, key, std::string(name).append(kReplacedSuffix), until_ms);
 }
 
-bool HasSubject(const State& state, const std::string& subject) {
-  const auto first = state.versions.LowerBound({subject, 0});
-  return first != state.versions.end() && first->first.subject == subject;
-}
-
 bool ReferencesReplaced(const State& state, const SchemaKey& key) {
   std::set<SchemaKey> seen = {key};
   for (std::vector<SchemaKey> open = {key}; !open.empty();) {
@@ -74,6 +69,11 @@ std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid,
 }
 
 }  // namespace
+
+bool HasSubject(const State& state, const std::string& subject) {
+  const auto first = state.versions.LowerBound({subject, 0});
+  return first != state.versions.end() && first->first.subject == subject;
+}
 
 std::vector<SchemaKey> SchemasWithGuid(const State& state, const Uuid& guid) {
   std::vector<SchemaKey> keys = Linked(state.by_guid, Digest{guid});

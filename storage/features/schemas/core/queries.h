@@ -53,6 +53,8 @@ ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_vi
 // Whether a version of that subject has the schema, in the schema's context. A soft-deleted version
 // counts, as it does for a read by id.
 bool IsUnder(const State& state, const SchemaKey& key, std::string_view subject_name);
+// A soft-deleted version counts.
+bool HasSubject(const State& state, const std::string& subject);
 // Those that reference a replaced version come last.
 std::vector<SchemaKey> SchemasWithGuid(const State& state, const Uuid& guid);
 // An empty schema if there is none.
