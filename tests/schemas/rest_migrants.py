@@ -3,6 +3,7 @@
 
 import json
 import unittest
+import uuid
 
 from tests.schemas.registry import PlainCluster
 from tests.schemas.rest_routes import body, record
@@ -36,8 +37,14 @@ class Migrants(unittest.TestCase):
         self.cluster.weir("topic", "create", topic, "-p", "1", *options)
 
     def send(self, topic, number, payload):
+        return self.send_bytes(topic, number.to_bytes(5) + payload)
+
+    def send_with_guid(self, topic, guid, payload):
+        return self.send_bytes(topic, b"\1" + uuid.UUID(guid).bytes + payload)
+
+    def send_bytes(self, topic, value):
         """Returns what produce and then consume print."""
-        (self.cluster.folder / "value").write_bytes(number.to_bytes(5) + payload)
+        (self.cluster.folder / "value").write_bytes(value)
         line = f"weir produce {topic} --single-record <value; weir consume {topic} -o -1"
         return self.cluster.run("sh", "-c", f"({line}) 2>&1 | cat -v")
 
@@ -121,6 +128,23 @@ class Migrants(unittest.TestCase):
         found = self.registry.call(f"GET /contexts/.twin/schemas/guids/{guid}?format=resolved")
         self.assertIn("cents", found["schema"])
         self.assertEqual(self.registry.error(f"GET /contexts/.none/schemas/guids/{guid}")[0], 40403)
+        self.cluster.weir("topic", "create", "twins", "-p", "1")
+        self.assertIn("share the GUID", self.send_with_guid("twins", guid, b"\2\x0e\0"))
+        self.post(":.twin:twin-value", outer)
+        self.create("twin", "confluent.schema.validation.context.name=.twin")
+        printed = self.send_with_guid("twin", guid, b"\2\x0e\0")
+        self.assertIn('[{"cents":7}]', printed)
+        self.assertNotIn("warning", printed)
+
+    def test_twins_are_doubted_only_if_their_references_differ(self):
+        uses = [{"name": "Inner", "subject": "pair-inner", "version": 1}]
+        outer = body({"type": "array", "items": "Inner"}, references=uses)
+        self.cluster.weir("topic", "create", "pair", "-p", "1")
+        for context, field in (("", "views"), (":.same:", "views"), (":.other:", "cents")):
+            self.post(f"{context}pair-inner", body(record("Inner", field)))
+            guid = self.import_one(f"{context}pair-value", 907, outer)["guid"]
+            for printed in self.send("pair", 907, b"\0"), self.send_with_guid("pair", guid, b"\0"):
+                self.assertEqual("warning" in printed, field == "cents", printed)
 
     def test_no_context_is_guessed_in_silence(self):
         self.import_one("clicks", 905, body(record("Click", "views")))

@@ -13,7 +13,7 @@ import { InlinePayload } from "./PayloadView";
 
 // As in "Avro, id 7".
 function labelOf({ type, schema_id, is_ambiguous }: DecodedField): string {
-  const doubt = is_ambiguous ? " (context is a guess)" : "";
+  const doubt = is_ambiguous ? " (schema is a guess)" : "";
   return `${type ? formatName(type) : "Schema"}, id ${schema_id}${doubt}`;
 }
 

@@ -77,7 +77,7 @@ Call<v1::GetSchemaResponse> ReadSchema(const Registry& registry, const SubjectAc
   if (!key) co_return std::unexpected(key.error());
   const ContextDoubt doubt = request.guid().empty()
                                  ? DoubtAbout(registry.state(), *key, request.subject())
-                                 : ContextDoubt::kNone;
+                                 : DoubtAboutGuid(registry.state(), *key, request.subject());
   if (doubt == ContextDoubt::kElsewhere && request.strict_context())
     co_return Missing(Code::kInvalidSubject,
                       "schema " + std::to_string(key->id) + ": " + kElsewhereReason);

@@ -102,8 +102,9 @@ const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, 
   if (found_.size() == kFoundSchemasMax) found_.clear();
   Found& found = found_[{part, id}];
   found.id = key->id;
-  const ContextDoubt doubt =
-      std::holds_alternative<int32_t>(id) ? DoubtAbout(state_, *key, subject) : ContextDoubt::kNone;
+  const ContextDoubt doubt = std::holds_alternative<int32_t>(id)
+                                 ? DoubtAbout(state_, *key, subject)
+                                 : DoubtAboutGuid(state_, *key, subject);
   // A route does not doubt, or a registration in any other context could change what it copies.
   if (style_ == schema::JsonStyle::kExact) found.doubt = doubt;
   found.is_outdated = key != FindSchema(state_, id, subject) || doubt == ContextDoubt::kElsewhere;

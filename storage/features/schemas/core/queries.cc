@@ -33,18 +33,22 @@ bool BelongsTo(const State& state, const SchemaKey& key, std::string_view name, 
          WasUnder(state, key, std::string(name).append(kReplacedSuffix), until_ms);
 }
 
+std::optional<SchemaKey> Referenced(const State& state, const admin::v1::SchemaReference& reference,
+                                    std::string_view context) {
+  const VersionKey target = TargetOf(reference, context);
+  const Version* version = state.versions.Find(target);
+  return version != nullptr ? std::optional(SchemaKeyOf(target, *version)) : std::nullopt;
+}
+
 bool ReferencesReplaced(const State& state, const SchemaKey& key) {
   std::set<SchemaKey> seen = {key};
   for (std::vector<SchemaKey> open = {key}; !open.empty();) {
     const SchemaKey from = open.back();
     open.pop_back();
     for (const auto& reference : StoredAt(state, from).schema().references()) {
-      const VersionKey target = TargetOf(reference, from.context);
-      if (target.subject.ends_with(kReplacedSuffix)) return true;
-      const Version* version = state.versions.Find(target);
-      if (version == nullptr) continue;
-      if (const SchemaKey next = SchemaKeyOf(target, *version); seen.insert(next).second)
-        open.push_back(next);
+      if (reference.subject().ends_with(kReplacedSuffix)) return true;
+      const auto next = Referenced(state, reference, from.context);
+      if (next && seen.insert(*next).second) open.push_back(*next);
     }
   }
   return false;
@@ -66,6 +70,30 @@ std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid,
     if (WasUnder(state, key, subject.name, until_ms)) return key;
   }
   return keys.empty() ? std::nullopt : std::optional(keys.front());
+}
+
+// Equal references can name different schemas: in another context, or after a replacement.
+bool ReadAlike(const State& state, const SchemaKey& first, const SchemaKey& second) {
+  std::set<std::pair<SchemaKey, SchemaKey>> seen;
+  for (std::vector open = {std::pair(first, second)}; !open.empty();) {
+    const auto [a, b] = open.back();
+    open.pop_back();
+    if (a == b || !seen.emplace(a, b).second) continue;
+    const auto& left = StoredAt(state, a);
+    const auto& right = StoredAt(state, b);
+    if (left.guid() != right.guid() && !AreIdentical(left, right)) return false;
+    const auto& others = right.schema().references();
+    for (const auto& reference : left.schema().references()) {
+      const auto other =
+          std::ranges::find(others, reference.name(), &admin::v1::SchemaReference::name);
+      if (other == others.end()) return false;
+      const auto from_left = Referenced(state, reference, a.context);
+      const auto from_right = Referenced(state, *other, b.context);
+      if (!from_left || !from_right) return false;
+      open.emplace_back(*from_left, *from_right);
+    }
+  }
+  return true;
 }
 
 }  // namespace
@@ -127,6 +155,17 @@ std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& 
   return WasUnder(state, named, "", until_ms) ? std::optional(named) : std::nullopt;
 }
 
+ContextDoubt DoubtAboutGuid(const State& state, const SchemaKey& key, std::string_view subject) {
+  const node::v1::StoredSchema& stored = StoredAt(state, key);
+  if (stored.schema().references().empty()) return ContextDoubt::kNone;
+  const bool is_qualified = PartsOf(subject).is_qualified;
+  for (const SchemaKey& rival : Linked(state.by_guid, Digest::Of(stored.guid()))) {
+    if ((!is_qualified || rival.context == key.context) && !ReadAlike(state, rival, key))
+      return ContextDoubt::kAmbiguous;
+  }
+  return ContextDoubt::kNone;
+}
+
 ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject) {
   ContextDoubt doubt = ContextDoubt::kNone;
   if (state.next_ids.size() < 2 || subject.empty() || PartsOf(subject).is_qualified) return doubt;
@@ -138,11 +177,8 @@ ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_vi
     if (context == key.context) continue;
     const bool is_there = HasSubject(state, Canonical(subject, context));
     if (is_there && !is_here) return ContextDoubt::kElsewhere;
-    const StoredPtr* rival = state.schemas.Find({context, key.id});
-    if (rival == nullptr) continue;
-    // Equal references can name different schemas in each context.
-    if (AreIdentical(**rival, StoredAt(state, key)) && (*rival)->schema().references().empty())
-      continue;
+    const SchemaKey rival{context, key.id};
+    if (!state.schemas.Contains(rival) || ReadAlike(state, rival, key)) continue;
     if (!is_own || is_there || context.empty()) doubt = ContextDoubt::kAmbiguous;
   }
   return doubt;

@@ -41,7 +41,7 @@ std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& 
 // How far the result of FindSchema for an id can be trusted to decode a record of that subject.
 enum class ContextDoubt : uint8_t {
   kNone,
-  // Another context has the id too, and may be the one that is meant.
+  // Another schema has the id too, and may be the one that is meant.
   kAmbiguous,
   // The subject exists only in other contexts, which lack the id.
   kElsewhere,
@@ -50,6 +50,8 @@ inline constexpr char kElsewhereReason[] =
     "the topic's subject is in a context that lacks this id; if the default context is meant, set "
     "confluent.schema.validation.context.name=. on the topic";
 ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject);
+// The same for a GUID, which schemas share if they differ only in what their references name.
+ContextDoubt DoubtAboutGuid(const State& state, const SchemaKey& key, std::string_view subject);
 // Whether a version of that subject has the schema, in the schema's context. A soft-deleted version
 // counts, as it does for a read by id.
 bool IsUnder(const State& state, const SchemaKey& key, std::string_view subject_name);
