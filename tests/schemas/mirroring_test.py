@@ -5,6 +5,7 @@
 import sys
 import unittest
 import urllib.parse
+import uuid
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
@@ -88,10 +89,14 @@ class Mirroring(unittest.TestCase):
         eventually(lambda: shows('["x"]\n["xx"]'))
         guid = "GET /schemas/guids/" + old.call("GET /subjects/orders-value/versions/1")["guid"]
         self.assertEqual(new.call(guid)["references"], old.call(guid)["references"])
+        shared = guid.rpartition("/")[2]
+        (source.folder / "value").write_bytes(b"\1" + uuid.UUID(shared).bytes + b"\0")
+        source.run("weir", "produce", "orders", "value", "--single-record")
         source.run("weir", "produce", "orders", given="\0\0\0\0\5lost")
         eventually(lambda: shows("lost"))
         printed = target.run("sh", "-c", "weir mirror failover dr -y 2>&1")
         self.assertRegex(printed, r"\b5\b.*carry this id")
+        self.assertRegex(printed, shared + ".*may stand for another schema")
         self.assertGreater(new.register("own", '"int"')["id"], 1_000_000)
 
     def test_a_route_waits_for_the_schemas_of_mirrored_records(self):

@@ -77,13 +77,21 @@ struct SchemaSearch {
       guid != nullptr ? request.set_guid(schema::GuidText(*guid))
                       : request.set_id(std::get<int32_t>(id));
       const auto found = co_await RegistrationTimeOf(core, mirror.name, request);
+      const std::string text = guid != nullptr ? request.guid() : std::to_string(request.id());
+      if (!found && found.error().code == ErrorCode::kInvalidRequest) {
+        account.LeftOut("schema", text,
+                        "records of " + name +
+                            " carry this id, which may stand for another schema than the one that "
+                            "is found here; check how weir consume shows them");
+        continue;
+      }
       tail.is_whole &= found.has_value();
       if (!found) continue;
       if (const std::optional<WallTime>& time = *found) {
         if (guid == nullptr && *time < mirror.created_at) older_ids.insert(request.id());
         continue;
       }
-      account.LeftOut("schema", guid != nullptr ? request.guid() : std::to_string(request.id()),
+      account.LeftOut("schema", text,
                       "records of " + name +
                           " carry this id, and cannot be decoded until its schema is imported");
     }
