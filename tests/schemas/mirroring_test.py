@@ -125,6 +125,12 @@ class Mirroring(unittest.TestCase):
         target.weir("route", "skip", "r", "-y")
         eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 4))
 
+        target.run("weir", "produce", "orders", given="\0\0\0\0\4lost")
+        target.run("weir", "produce", "orders", "--value-schema", given='{"n": 7}')
+        eventually(lambda: self.assertIn("left the schema behind", target.run(*describe)))
+        target.weir("topic", "trim", "orders", "--before", "10", "-y")
+        eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 5))
+
     def test_the_gap_in_ids_outlasts_the_mirrored_topics(self):
         source, node, _ = self.start_cluster()
         target, _, new = self.start_cluster()

@@ -173,6 +173,8 @@ void Pipeline::Read(partition::Partition& source) {
     LOG_EVERY_T(WARNING, 10) << assignment_.Name() << " skips offsets " << outbox_.read_end()
                              << " to " << start << ", which were deleted before it read them";
     outbox_.SkipTo(start);
+    unconfirmed_ = Offset::Max();
+    confirming_.reset();
     return ReportProgress();
   }
   if (position() >= unconfirmed_) return ConfirmSchemas(source);
