@@ -65,6 +65,13 @@ class Migrants(unittest.TestCase):
             )
         )
 
+    def test_a_class_of_another_dialect_is_reported_and_blames_no_record(self):
+        for topic, pattern in ("posix", "^[[:alpha:]]+$"), ("java", "^[a-z&&[^x]]+$"):
+            entry = self.post(f"{topic}-value", body({"pattern": pattern}, schemaType="JSON"))
+            self.assertIn("class", entry["warning"])
+            self.create(topic)
+            self.assertIn('\n"abc"', self.send(topic, entry["id"], b'"abc"'))
+
     def test_a_legacy_namespace_is_decoded_and_can_evolve(self):
         self.import_one("cdc-value", 901, body(record("prod-db.2024.Value", "a")))
         self.assertEqual(self.post("cdc-value", body(record("prod-db.2024.Value")))["version"], 2)

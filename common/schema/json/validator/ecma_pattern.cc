@@ -45,6 +45,12 @@ bool StartsWithClassEscape(std::string_view text) {
   return text.size() >= 2 && text[0] == '\\' && std::string_view("dDsSwWpP").contains(text[1]);
 }
 
+bool StartsWithPosixClass(std::string_view text) {
+  if (!text.starts_with("[:")) return false;
+  const size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz", 2);
+  return end != std::string_view::npos && end > 2 && text.substr(end).starts_with(":]");
+}
+
 std::optional<uint32_t> WholeNumber(std::string_view digits, int base) {
   uint32_t number = 0;
   const char* end = digits.data() + digits.size();
@@ -148,6 +154,9 @@ class PatternTranslator {
   }
 
   void TranslateClassAtom() {
+    // ECMA-262 reads these as single characters, which their authors never mean.
+    if (rest_.starts_with("&&[")) result_.obstacle = "Java's intersection of classes";
+    if (StartsWithPosixClass(rest_)) result_.obstacle = "a POSIX class";
     if (Take("\\")) return TranslateEscape(/*is_in_class=*/true);
     if (rest_.starts_with('[') || rest_.starts_with('-')) Emit("\\");
     CopyCharacter();
