@@ -196,7 +196,7 @@ void AddSchemaOptions(CLI::App* produce, ProduceOptions& options) {
   AddTypeOption(produce, "value", options.value_type)->excludes("--value-schema");
   produce->add_option("--message", options.message,
                       "The Protobuf message of the value, or of the key if only that has a schema; "
-                      "default: the first");
+                      "default: the one that the member @type names, or else the first");
 }
 
 }  // namespace
