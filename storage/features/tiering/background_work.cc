@@ -12,42 +12,42 @@
 
 namespace weir::tier {
 
-BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ShardTier::BackgroundParts background,
-                               ClaimMonitor& claim, RemoteLogWriter& writer,
+BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ClaimMonitor& claim,
+                               RemoteLogWriter& writer,
                                std::shared_ptr<sharding::TurnQueue> compaction_turns)
     : parts_(parts),
-      background_(std::move(background)),
+
       claim_(claim),
       compactor_(
           {.host = parts.host,
-           .clock = parts.clock,
+           .clock = *parts.core.clock,
            .image = parts.image,
            .find = std::bind_front(&BackgroundWork::FindCompacted, this),
            .writer = writer,
-           .map_bytes = std::min(background_.cleaning.run.map_bytes,
+           .map_bytes = std::min(parts.core.config->cleaning.run.map_bytes,
                                  static_cast<size_t>(parts.config.maintenance_share_bytes())),
            .object_bytes = parts.config.maintenance_share_bytes(),
-           .bytes_per_second = background_.cleaning.bytes_per_second,
-           .pause = background_.cleaning.pause}) {
+           .bytes_per_second = parts.core.config->cleaning.bytes_per_second,
+           .pause = parts.core.config->cleaning.pause}) {
   compactor_.Share(std::move(compaction_turns));
-  if (parts.shard != 0) return;
+  if (parts.core.node->shard() != 0) return;
   const auto write_backup = [this](TaskScope& scope, metadata::Image image) {
     return WriteBackup(scope,
-                       {.peers = background_.peers,
-                        .client = background_.client,
-                        .back_up_features = background_.back_up_features,
-                        .schema_archive = background_.schema_archive(),
+                       {.peers = *parts_.core.peers,
+                        .client = parts_.core.client,
+                        .back_up_features = parts_.core.back_up_features,
+                        .schema_archive = *parts_.core.schema_archive,
                         .schema_pages = schema_pages_,
                         .failures = backup_failures_,
-                        .catch_up = std::bind_front(&BackgroundWork::CatchUp, this),
-                        .register_backup = std::bind_front(&BackgroundWork::RegisterBackup, this),
+                        .catch_up = std::bind_front(RequestCatchUp, &parts_.core),
+                        .register_backup = std::bind_front(RequestBackupRegistration, &parts_.core),
                         .offset_bytes_max = parts_.config.backup_bytes},
                        std::move(image));
   };
   maintenance_.emplace(
       Maintenance::Parts{.host = parts.host,
-                         .self = parts.self,
-                         .metadata = {parts.image, std::bind_front(&BackgroundWork::CatchUp, this)},
+                         .self = parts.core.node->node_id(),
+                         .metadata = {parts.image, std::bind_front(RequestCatchUp, &parts_.core)},
                          .claim = claim,
                          .write_backup = write_backup,
                          .status = parts.status});
@@ -70,25 +70,6 @@ std::optional<RemoteCompactor::Led> BackgroundWork::FindCompacted(const Partitio
       .epoch = *partition->leading(),
       .config = broker::CompactionOf(metadata::TopicConfigOf(parts_.image(), id.topic)),
       .clean_everywhere = partition->CleanOnReplicas()};
-}
-
-void BackgroundWork::CatchUp(Callback<void(Result<void>)> done) {
-  RequestMetadataIndex(parts_.call_controller, OnceApplied(std::move(done)));
-}
-
-void BackgroundWork::RegisterBackup(int64_t token, Callback<void(Result<void>)> done) {
-  RequestBackupRegistration(parts_.call_controller, token, OnceApplied(std::move(done)));
-}
-
-Callback<void(Result<LogIndex>)> BackgroundWork::OnceApplied(Callback<void(Result<void>)> done) {
-  auto await = [this, done = std::move(done)](Result<LogIndex> index) mutable {
-    if (!index) return done(std::unexpected(index.error()));
-    background_.catalog.Await(*index, [done = std::move(done)](Answer<void> applied) mutable {
-      if (applied) return done({});
-      done(Fail(Error::Kind::kUnavailable, applied.error().message));
-    });
-  };
-  return lifetime_.Bind(std::move(await));
 }
 
 }  // namespace weir::tier

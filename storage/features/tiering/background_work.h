@@ -17,8 +17,7 @@ namespace weir::tier {
 class BackgroundWork {
  public:
   // The references outlive it. The node's shards share `compaction_turns`.
-  BackgroundWork(const ShardTier::Parts& parts, ShardTier::BackgroundParts background,
-                 ClaimMonitor& claim, RemoteLogWriter& writer,
+  BackgroundWork(const ShardTier::Parts& parts, ClaimMonitor& claim, RemoteLogWriter& writer,
                  std::shared_ptr<sharding::TurnQueue> compaction_turns);
 
   // When the image or the state of the claim has changed.
@@ -29,19 +28,13 @@ class BackgroundWork {
 
  private:
   std::optional<RemoteCompactor::Led> FindCompacted(const PartitionId& id) const;
-  void CatchUp(Callback<void(Result<void>)> done);
-  void RegisterBackup(int64_t token, Callback<void(Result<void>)> done);
-  // Takes a metadata index from the controller, and calls `done` when the shard has applied it.
-  Callback<void(Result<LogIndex>)> OnceApplied(Callback<void(Result<void>)> done);
 
   const ShardTier::Parts& parts_;
-  const ShardTier::BackgroundParts background_;
   const ClaimMonitor& claim_;
   RemoteCompactor compactor_;
   SchemaPageWriter schema_pages_;
   BackupFailures backup_failures_;
   std::optional<Maintenance> maintenance_;
-  Lifetime lifetime_;
 };
 
 }  // namespace weir::tier

@@ -3,50 +3,46 @@
 
 #include <utility>
 
+#include "common/base/concat.h"
 #include "common/metadata/remote_log_records.h"
 #include "proto/node/remote_logs.pb.h"
+#include "storage/shard/ask_controller.h"
 
 namespace weir::tier {
 namespace {
 
 template <class Response>
-host::Reply IndexReply(const char* action, Callback<void(Result<LogIndex>)> done) {
-  return [action, done = std::move(done)](const host::CallStatus& status,
-                                          const Pieces& bytes) mutable {
-    Response response;
-    if (status.ok() && response.ParseFromString(Join(bytes).ToString())) {
-      return done(LogIndex(response.metadata_index()));
-    }
-    done(Fail(Error::Kind::kUnavailable, std::string(action) + ": " + status.message));
+void Finish(host::Task<Answer<Response>> call, const char* action,
+            Callback<void(Result<void>)> done) {
+  auto convert = [action, done = std::move(done)](const Answer<Response>& response) mutable {
+    if (response) return done({});
+    done(Fail(Error::Kind::kUnavailable, Concat(action, ": ", response.error().message)));
   };
+  host::Spawn<Answer<Response>>(std::move(call), std::move(convert));
 }
 
 }  // namespace
 
-void RequestClaim(const CallController& call, const ClusterId& origin,
+void RequestClaim(const storage::ShardCore* core, const ClusterId& origin,
                   Callback<void(Result<void>)> done) {
   node::v1::ClaimBucketRequest request;
   *request.mutable_claim() = metadata::ToRecord(metadata::BucketClaim{origin}).bucket_claim();
-  call(node::v1::RemoteLogs::kClaim, Bytes::FromString(request.SerializeAsString()),
-       [done = std::move(done)](const host::CallStatus& status, const Pieces&) mutable {
-         if (status.ok()) return done({});
-         done(Fail(Error::Kind::kUnavailable, "committing the claim: " + status.message));
-       });
+  Finish(AskController(core, node::v1::RemoteLogs::kClaim, request), "committing the claim",
+         std::move(done));
 }
 
-void RequestBackupRegistration(const CallController& call, int64_t token,
-                               Callback<void(Result<LogIndex>)> done) {
+void RequestBackupRegistration(const storage::ShardCore* core, int64_t token,
+                               Callback<void(Result<void>)> done) {
   node::v1::RegisterBackupRequest request;
   request.set_token(token);
-  call(node::v1::RemoteLogs::kRegisterBackup, Bytes::FromString(request.SerializeAsString()),
-       IndexReply<node::v1::RegisterBackupResponse>("registering a backup", std::move(done)));
+  Finish(AskControllerAndCatchUp(core, node::v1::RemoteLogs::kRegisterBackup, request),
+         "registering a backup", std::move(done));
 }
 
 // A request without commits changes nothing.
-void RequestMetadataIndex(const CallController& call, Callback<void(Result<LogIndex>)> done) {
-  call(node::v1::RemoteLogs::kCommit, {},
-       IndexReply<node::v1::CommitRemoteLogsResponse>("reading the controller's metadata index",
-                                                      std::move(done)));
+void RequestCatchUp(const storage::ShardCore* core, Callback<void(Result<void>)> done) {
+  Finish(AskControllerAndCatchUp(core, node::v1::RemoteLogs::kCommit, {}),
+         "reading the controller's metadata index", std::move(done));
 }
 
 }  // namespace weir::tier

@@ -17,16 +17,18 @@ namespace weir::tier {
 ShardTier::ShardTier(Parts parts)
     : parts_(std::move(parts)),
       compaction_turns_(std::make_shared<sharding::TurnQueue>(parts_.host.strand)),
-      uploader_(std::make_unique<Uploader>(UploadEnvironment{
-          parts_.host, parts_.clock, parts_.self, parts_.shard_count, parts_.image, parts_.find,
-          parts_.call_controller, parts_.status, parts_.config})),
+      uploader_(std::make_unique<Uploader>(
+          UploadEnvironment{parts_.host, *parts_.core.clock, parts_.core.node->node_id(),
+                            parts_.core.node->shard_count(), parts_.image, parts_.find,
+                            parts_.core.node->AsNode(), parts_.status, parts_.config})),
       log_cuts_(std::make_unique<LogCuts>(*uploader_)) {
   if (parts_.host.objects != nullptr) {
     access_ = std::make_unique<BucketAccess>(
-        parts_.host, parts_.config.cache_bytes / static_cast<int64_t>(parts_.shard_count),
+        parts_.host,
+        parts_.config.cache_bytes / static_cast<int64_t>(parts_.core.node->shard_count()),
         parts_.image, *uploader_, parts_.status);
     ClaimMonitor::CommitClaim commit;
-    if (parts_.shard == 0) commit = std::bind_front(&RequestClaim, parts_.call_controller);
+    if (parts_.core.node->shard() == 0) commit = std::bind_front(&RequestClaim, &parts_.core);
     claim_ = std::make_unique<ClaimMonitor>(parts_.host, &parts_.status, std::move(commit),
                                             [this] { ClaimChanged(); });
   }
@@ -43,13 +45,14 @@ void ShardTier::Publish(const metadata::Image& before, const metadata::Image& af
   if (background_ != nullptr) background_->Reconsider();
 }
 
-void ShardTier::StartBackgroundWork(const ShardTier& first, BackgroundParts background) {
+void ShardTier::StartBackgroundWork(const ShardTier& first) {
   replica_work_ = std::make_unique<ReplicaWork>(
-      ReplicaEnvironment{parts_.host, background.peers, parts_.find, background.directory_of,
+      ReplicaEnvironment{parts_.host, *parts_.core.peers, parts_.find,
+                         std::bind_front(&broker::Partitions::DirectoryOf, parts_.core.partitions),
                          *uploader_, parts_.status});
   if (claim_ == nullptr) return;
-  background_ = std::make_unique<BackgroundWork>(parts_, background, *claim_, *uploader_,
-                                                 first.compaction_turns_);
+  background_ =
+      std::make_unique<BackgroundWork>(parts_, *claim_, *uploader_, first.compaction_turns_);
   background_->Reconsider();
 }
 

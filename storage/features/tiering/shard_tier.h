@@ -8,38 +8,16 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <string>
 
 #include "common/base/ids.h"
-#include "common/host/agreed_clock.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "common/metadata/image.h"
-#include "proto/tiering/backup.pb.h"
-#include "storage/broker/catalog.h"
-#include "storage/compaction/driver/cleaner.h"
 #include "storage/features/tiering/config.h"
 #include "storage/features/tiering/remote_log_writer.h"
 #include "storage/features/tiering/status/status.h"
-#include "storage/shard/schema_archive.h"
+#include "storage/shard/shard_core.h"
 #include "storage/sharding/turn_queue.h"
-
-namespace weir::broker {
-class Directory;
-}  // namespace weir::broker
-
-namespace weir::coordinator {
-class Peers;
-}  // namespace weir::coordinator
-
-namespace weir::storage {
-class InternalClient;
-}  // namespace weir::storage
-
-namespace weir::partition {
-class Partition;
-class RemoteTier;
-}  // namespace weir::partition
 
 namespace weir::tier {
 
@@ -55,39 +33,20 @@ class ShardTier {
   // Whatever it refers to outlives the ShardTier.
   struct Parts {
     host::Host host;
-    const host::AgreedClock& clock;
-    NodeId self;
-    // The shard's number, and how many the node has.
-    size_t shard = 0;
-    size_t shard_count = 1;
+    const storage::ShardCore& core;
     // The shard's current image.
     std::function<const metadata::Image&()> image;
     // Null if the shard has no replica of it.
     std::function<partition::Partition*(const PartitionId&)> find;
-    std::function<void(std::string method, Bytes request, host::Reply)> call_controller;
     Status& status;
     TierConfig config;
-  };
-
-  // What the maintenance and compaction need besides. The references stay valid for as long as the
-  // strand runs.
-  struct BackgroundParts {
-    broker::Catalog& catalog;
-    coordinator::Peers& peers;
-    const storage::InternalClient& client;
-    std::function<host::Task<Result<v1::Backup>>(metadata::Image)> back_up_features;
-    // Not before the first image.
-    std::function<storage::SchemaArchive&()> schema_archive;
-    compaction::CleanerOptions cleaning;
-    // Null if the shard has no replica of it.
-    std::function<broker::Directory*(const PartitionId&)> directory_of;
   };
 
   explicit ShardTier(Parts parts);
   ~ShardTier();
 
   // Once all shards of the node exist. `first` is the first shard's.
-  void StartBackgroundWork(const ShardTier& first, BackgroundParts background);
+  void StartBackgroundWork(const ShardTier& first);
   // As in Maintenance.
   Result<void> StartScrub(std::optional<TopicId> topic);
 

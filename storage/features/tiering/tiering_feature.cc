@@ -41,10 +41,9 @@ struct TieringFeature::State {
       : host(core.host), copy_bytes(config.maintenance_bytes / 2) {
     auto image = [catalog = core.catalog]() -> const metadata::Image& { return catalog->image(); };
     if (host.objects != nullptr) host.objects = monitor.emplace(host, status, image).store();
-    tier.emplace(ShardTier::Parts{host, *core.clock, core.node->node_id(), core.node->shard(),
-                                  core.node->shard_count(), image,
+    tier.emplace(ShardTier::Parts{host, core, image,
                                   std::bind_front(&broker::Partitions::Find, core.partitions),
-                                  core.node->AsNode(), status, config});
+                                  status, config});
   }
 
   // Its object store is the monitor's, which counts the requests.
@@ -66,11 +65,7 @@ Status& TieringFeature::status() const { return state_->status; }
 void TieringFeature::Start(storage::FeaturePorts& ports) {
   ports.remote_tier = {state_, tier().access()};
   ports.read_root = AddRootTo;
-  tier().StartBackgroundWork(shards_.front()->tier(),
-                             {*core_.catalog, *core_.peers, core_.client, core_.back_up_features,
-                              [this]() -> storage::SchemaArchive& { return *core_.schema_archive; },
-                              core_.config->cleaning,
-                              std::bind_front(&broker::Partitions::DirectoryOf, core_.partitions)});
+  tier().StartBackgroundWork(shards_.front()->tier());
 }
 
 void TieringFeature::ImageApplied(const metadata::Image& before, const metadata::Image& after) {
@@ -93,10 +88,7 @@ void TieringFeature::Closing(const PartitionId& id) { tier().Closing(id); }
 
 host::Methods TieringFeature::ClientMethods() {
   host::Methods methods = TieringMethods(core_);
-  methods.merge(RestoreMethods({state_->host, core_.catalog, core_.peers, &core_.client,
-                                core_.internal_topics, core_.schema_archive, core_.node->AsNode(),
-                                core_.access->is_enforcing(), core_.node->security().audit_topic,
-                                state_->copy_bytes}));
+  methods.merge(RestoreMethods({state_->host, &core_, state_->copy_bytes}));
   return methods;
 }
 

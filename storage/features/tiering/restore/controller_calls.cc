@@ -4,10 +4,9 @@
 #include <chrono>
 #include <utility>
 
-#include "common/edge/methods.h"
 #include "common/metadata/remote_log_records.h"
 #include "proto/node/remote_logs.pb.h"
-#include "storage/broker/catalog.h"
+#include "storage/shard/ask_controller.h"
 
 namespace weir::tier {
 namespace {
@@ -21,44 +20,28 @@ bool IsFinal(ErrorCode code) {
 
 }  // namespace
 
-template <class Reply>
-host::Task<Answer<void>> ControllerCalls::CallOnce(std::string method, Bytes request) {
-  const auto index = co_await scope_.Await<Answer<LogIndex>>([&](auto done) {
-    auto read = [done = std::move(done)](const host::CallStatus& status,
-                                         const Pieces& bytes) mutable {
-      Reply reply;
-      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
-      if (edge::Decode(Join(bytes), &reply)) return done(LogIndex(reply.metadata_index()));
-      done(Refuse(ErrorCode::kUnknownServerError, "the controller's response is malformed"));
-    };
-    with_.call_controller(method, request, std::move(read));
-  });
-  if (!index) co_return std::unexpected(index.error());
-  if (*index <= with_.catalog->image().index) co_return Answer<void>();
-  co_return co_await scope_.Await<Answer<void>>(
-      [&](auto done) { with_.catalog->Await(*index, std::move(done)); });
-}
-
-template <class Reply, class Request>
-host::Task<Answer<void>> ControllerCalls::Call(std::string method, Request request) {
-  const Bytes bytes = Join(edge::Encode(request));
+template <class Request, class Response>
+host::Task<Answer<void>> ControllerCalls::Call(rpc::Method<Request, Response> method,
+                                               Request request) {
   const Instant deadline = with_.host.clock.Now() + kControllerPatience;
   while (true) {
-    const Answer<void> done = co_await CallOnce<Reply>(method, bytes);
-    if (done || IsFinal(done.error().code) || with_.host.clock.Now() >= deadline) co_return done;
+    const auto response =
+        co_await scope_.Detached(AskControllerAndCatchUp(with_.core, method, request));
+    if (response) co_return Answer<void>();
+    if (IsFinal(response.error().code) || with_.host.clock.Now() >= deadline)
+      co_return std::unexpected(response.error());
     co_await scope_.Sleep(std::chrono::milliseconds(100));
   }
 }
 
 host::Task<Answer<void>> ControllerCalls::CatchUp() {
-  return Call<node::v1::CommitRemoteLogsResponse>(node::v1::RemoteLogs::kCommit,
-                                                  node::v1::CommitRemoteLogsRequest());
+  return Call(node::v1::RemoteLogs::kCommit, node::v1::CommitRemoteLogsRequest());
 }
 
 host::Task<Answer<void>> ControllerCalls::Claim(metadata::BucketClaim claim) {
   node::v1::ClaimBucketRequest request;
   *request.mutable_claim() = metadata::ToRecord(claim).bucket_claim();
-  return Call<node::v1::ClaimBucketResponse>(node::v1::RemoteLogs::kClaim, std::move(request));
+  return Call(node::v1::RemoteLogs::kClaim, std::move(request));
 }
 
 host::Task<Answer<void>> ControllerCalls::RestoreMetadata(metadata::BucketClaim claim,
@@ -67,8 +50,8 @@ host::Task<Answer<void>> ControllerCalls::RestoreMetadata(metadata::BucketClaim 
     node::v1::RestoreMetadataRequest request;
     *request.mutable_claim() = metadata::ToRecord(claim).bucket_claim();
     request.mutable_records()->Add(batch.begin(), batch.end());
-    const Answer<void> restored = co_await Call<node::v1::RestoreMetadataResponse>(
-        node::v1::RemoteLogs::kRestoreMetadata, std::move(request));
+    const Answer<void> restored =
+        co_await Call(node::v1::RemoteLogs::kRestoreMetadata, std::move(request));
     if (!restored) co_return restored;
   }
   co_return Answer<void>();

@@ -25,10 +25,8 @@ class ControllerCalls {
                                            std::span<const MetadataBatch> batches);
 
  private:
-  template <class Reply, class Request>
-  host::Task<Answer<void>> Call(std::string method, Request request);
-  template <class Reply>
-  host::Task<Answer<void>> CallOnce(std::string method, Bytes request);
+  template <class Request, class Response>
+  host::Task<Answer<void>> Call(rpc::Method<Request, Response> method, Request request);
 
   const RestoreDependencies& with_;
   TaskScope& scope_;

@@ -3,38 +3,16 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
-#include <string>
 
 #include "common/host/host.h"
-#include "storage/shard/schema_archive.h"
-
-namespace weir::broker {
-class Catalog;
-}  // namespace weir::broker
-
-namespace weir::coordinator {
-class InternalTopics;
-class Peers;
-}  // namespace weir::coordinator
-
-namespace weir::storage {
-class InternalClient;
-}  // namespace weir::storage
+#include "storage/shard/shard_core.h"
 
 namespace weir::tier {
 
 // Whatever it refers to outlives the methods.
 struct RestoreDependencies {
   host::Host host;
-  broker::Catalog* catalog = nullptr;
-  coordinator::Peers* peers = nullptr;
-  const storage::InternalClient* client = nullptr;
-  coordinator::InternalTopics* internal_topics = nullptr;
-  storage::SchemaArchive* schema_archive = nullptr;
-  std::function<void(std::string method, Bytes request, host::Reply)> call_controller;
-  bool enforces_acls = false;
-  std::string audit_topic;
+  const storage::ShardCore* core = nullptr;
   // For the objects that are being copied.
   int64_t copy_bytes = 0;
 };

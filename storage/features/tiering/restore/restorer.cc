@@ -55,7 +55,7 @@ std::unexpected<Refusal> Interrupted(const std::string& why) {
 
 }  // namespace
 
-const metadata::Image& Restorer::image() const { return with_.catalog->image(); }
+const metadata::Image& Restorer::image() const { return with_.core->image(); }
 
 host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
   if (with_.host.objects == nullptr) co_return NoBucket();
@@ -87,8 +87,9 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
           "An object of this backup is missing or corrupt, so offsets are left out. An earlier "
           "backup may be complete: choose one of weir bucket backups with --backup.");
     }
-    const auto rehearsed = co_await RestoreSchemas(scope_, *with_.schema_archive, backup->content,
-                                                   claim->restore_count, /*is_dry_run=*/true);
+    const auto rehearsed =
+        co_await RestoreSchemas(scope_, *with_.core->schema_archive, backup->content,
+                                claim->restore_count, /*is_dry_run=*/true);
     if (!rehearsed) co_return std::unexpected(rehearsed.error());
     if (request.validate_only()) co_return preview;
   }
@@ -234,7 +235,7 @@ host::Task<Answer<void>> Restorer::RestoreMetadataAndSchemas(BucketClaim claim,
       batches, [](const MetadataBatch& batch) { return batch.front().has_topic(); });
   Answer<void> step = co_await controller_.RestoreMetadata(claim, {batches.begin(), topics});
   if (step) {
-    step = co_await RestoreSchemas(scope_, *with_.schema_archive, backup, claim.restore_count,
+    step = co_await RestoreSchemas(scope_, *with_.core->schema_archive, backup, claim.restore_count,
                                    /*is_dry_run=*/false);
   }
   if (step) step = co_await controller_.RestoreMetadata(claim, {topics, batches.end()});
@@ -244,7 +245,7 @@ host::Task<Answer<void>> Restorer::RestoreMetadataAndSchemas(BucketClaim claim,
 host::Task<Answer<void>> Restorer::RestoreOffsets(std::vector<node::v1::GroupOffsets> groups) {
   if (!groups.empty() && image().TopicNamed(metadata::kOffsetsTopic) == nullptr) {
     const Answer<void> created = co_await scope_.Await<Answer<void>>([&](auto done) {
-      with_.internal_topics->Ensure(metadata::kOffsetsTopic, std::move(done));
+      with_.core->internal_topics->Ensure(metadata::kOffsetsTopic, std::move(done));
     });
     if (!created) co_return created;
   }
@@ -265,8 +266,8 @@ host::Task<Answer<void>> Restorer::ImportOffsets(node::v1::GroupOffsets group) {
   const PartitionId coordinator =
       metadata::HomeOf(image(), metadata::kOffsetsTopic, group.group_id()).value_or(PartitionId());
   const auto imported =
-      co_await CallLeader(scope_, *with_.client, coordinator, node::v1::GroupBackup::kImportOffsets,
-                          group, kImportPatience);
+      co_await CallLeader(scope_, with_.core->client, coordinator,
+                          node::v1::GroupBackup::kImportOffsets, group, kImportPatience);
   if (imported) co_return Answer<void>();
   co_return Refuse(imported.error().code,
                    "the offsets of group " + Excerpt(group.group_id(), 100) +
@@ -275,9 +276,10 @@ host::Task<Answer<void>> Restorer::ImportOffsets(node::v1::GroupOffsets group) {
 }
 
 Answer<Restorer::Response> Restorer::Prepare(const Request& request, NamedBackup& backup) const {
-  const Answer<void> fit = FitIntoCluster(backup.content, image(), with_.audit_topic);
+  const Answer<void> fit =
+      FitIntoCluster(backup.content, image(), with_.core->node->security().audit_topic);
   if (!fit) return std::unexpected(fit.error());
-  Response response = PreviewRestore(backup.content, image(), with_.enforces_acls);
+  Response response = PreviewRestore(backup.content, image(), with_.core->access->is_enforcing());
   const Answer<void> rewound = Rewind(request, backup.content, response);
   if (!rewound) return std::unexpected(rewound.error());
   AddExpiryWarnings(backup.content, with_.host.clock.WallNow(), response);

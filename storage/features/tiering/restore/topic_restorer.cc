@@ -41,7 +41,7 @@ std::unexpected<Refusal> NameIsTaken(const std::string& name) {
 
 }  // namespace
 
-const metadata::Image& TopicRestorer::image() const { return with_.catalog->image(); }
+const metadata::Image& TopicRestorer::image() const { return with_.core->image(); }
 
 host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Run(Request request) {
   if (request.new_topic().empty()) request.set_new_topic(request.topic());
