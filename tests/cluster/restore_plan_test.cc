@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a restore does with a backup, against a controller's decisions and without a simulation.
-#include "storage/features/tiering/restore/restore_plan.h"
+#include "storage/features/backup/restore/restore_plan.h"
 
 #include <gtest/gtest.h>
 
@@ -15,10 +15,10 @@
 #include "controller/features/backup/core/decisions.h"
 #include "controller/features/features.h"
 #include "controller/features/tiering/core/metadata_fixture.h"
-#include "storage/features/tiering/backup/offset_pages.h"
+#include "storage/features/backup/collect/offset_pages.h"
+#include "storage/features/backup/restore/restore_preview.h"
+#include "storage/features/backup/restore/restored_mirrors.h"
 #include "storage/features/tiering/core/root.h"
-#include "storage/features/tiering/restore/restore_preview.h"
-#include "storage/features/tiering/restore/restored_mirrors.h"
 
 namespace weir::tier {
 namespace {

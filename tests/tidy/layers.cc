@@ -84,6 +84,9 @@ Findings FeaturesStandApart(const Tree& tree) {
     // The features' decisions change one image, so they are tested together.
     if (program == "controller" && IsTestCode(path)) return std::string();
     const std::string feature = FeatureOf(header);
+    // A backup names the objects of tiered logs (decision 39).
+    if (FeatureOf(path) == "storage/features/backup" && feature == "storage/features/tiering")
+      return std::string();
     const bool is_allowed =
         FolderOf(path) == program + "/features" ||
         (feature.empty() ? FolderOf(path) == program : feature == FeatureOf(path));

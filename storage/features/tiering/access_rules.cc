@@ -6,11 +6,8 @@
 
 #include "common/access/grpc/rules/request_rules.h"
 #include "common/access/grpc/rules/rule_kinds.h"
-#include "proto/admin/restore.pb.h"
 #include "proto/admin/tiering.pb.h"
-#include "proto/node/group_offsets.pb.h"
 #include "proto/node/node_tiering.pb.h"
-#include "proto/node/restore_points.pb.h"
 
 namespace weir::tier {
 namespace {
@@ -37,18 +34,6 @@ constexpr std::pair<std::string_view, access::MethodRule> kRules[] = {
     {admin::v1::Tiering::kCheckBucket, access::kAlterCluster},
     {admin::v1::Tiering::kStartScrub, access::kAlterCluster},
     {admin::v1::Tiering::kDiscardLostRecords, access::Clients(DiscardLostRecords)},
-    {admin::v1::Restores::kDiscardBackups, access::kAlterCluster},
-    {admin::v1::Restores::kGetBackups, access::kDescribeCluster},
-    {admin::v1::Restores::kRestoreCluster, access::kAlterCluster},
-    {admin::v1::Restores::kRestoreTopic, access::kAlterCluster},
-    {node::v1::GroupBackup::kExportOffsets, access::kNodes},
-    {node::v1::GroupBackup::kImportOffsets, access::kNodes},
-    {node::v1::RestorePoints::kCollectCuts, access::kNodes},
-    {node::v1::RestorePoints::kCutLogs, access::kNodes},
-    {node::v1::RestorePoints::kHoldLogStarts, access::kNodes},
-    {node::v1::RestorePoints::kPauseCommits, access::kNodes},
-    {node::v1::RestorePoints::kResumeCommits, access::kNodes},
-    {node::v1::RestorePoints::kSnapshotGroups, access::kNodes},
     {node::v1::NodeTiering::kGetTopicTiering, access::kNodes},
     {node::v1::NodeTiering::kGetBucket, access::kNodes},
     {node::v1::NodeTiering::kCheckBucket, access::kNodes},

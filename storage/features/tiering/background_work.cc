@@ -6,14 +6,13 @@
 #include <utility>
 
 #include "storage/broker/replicas/partition_state.h"
-#include "storage/features/tiering/backup/take_backup.h"
 #include "storage/features/tiering/controller_requests.h"
 #include "storage/partition/partition.h"
 
 namespace weir::tier {
 
-BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ClaimMonitor& claim,
-                               RemoteLogWriter& writer,
+BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, const BackupWriter& write_backup,
+                               ClaimMonitor& claim, RemoteLogWriter& writer,
                                std::shared_ptr<sharding::TurnQueue> compaction_turns)
     : parts_(parts),
 
@@ -31,19 +30,6 @@ BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, ClaimMonitor& clai
            .pause = parts.core.config->cleaning.pause}) {
   compactor_.Share(std::move(compaction_turns));
   if (parts.core.node->shard() != 0) return;
-  const auto write_backup = [this](TaskScope& scope, metadata::Image image) {
-    return WriteBackup(scope,
-                       {.peers = *parts_.core.peers,
-                        .client = parts_.core.client,
-                        .back_up_features = parts_.core.back_up_features,
-                        .schema_archive = *parts_.core.schema_archive,
-                        .schema_pages = schema_pages_,
-                        .failures = backup_failures_,
-                        .catch_up = std::bind_front(RequestCatchUp, &parts_.core),
-                        .register_backup = std::bind_front(RequestBackupRegistration, &parts_.core),
-                        .offset_bytes_max = parts_.config.backup_bytes},
-                       std::move(image));
-  };
   maintenance_.emplace(
       Maintenance::Parts{.host = parts.host,
                          .self = parts.core.node->node_id(),

@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 
-#include "storage/features/tiering/backup/backup_sources.h"
 #include "storage/features/tiering/claim/claim_monitor.h"
 #include "storage/features/tiering/compaction/remote_compactor.h"
 #include "storage/features/tiering/maintenance/maintenance.h"
@@ -17,7 +16,8 @@ namespace weir::tier {
 class BackgroundWork {
  public:
   // The references outlive it. The node's shards share `compaction_turns`.
-  BackgroundWork(const ShardTier::Parts& parts, ClaimMonitor& claim, RemoteLogWriter& writer,
+  BackgroundWork(const ShardTier::Parts& parts, const BackupWriter& write_backup,
+                 ClaimMonitor& claim, RemoteLogWriter& writer,
                  std::shared_ptr<sharding::TurnQueue> compaction_turns);
 
   // When the image or the state of the claim has changed.
@@ -32,8 +32,6 @@ class BackgroundWork {
   const ShardTier::Parts& parts_;
   const ClaimMonitor& claim_;
   RemoteCompactor compactor_;
-  SchemaPageWriter schema_pages_;
-  BackupFailures backup_failures_;
   std::optional<Maintenance> maintenance_;
 };
 

@@ -9,7 +9,6 @@
 #include "storage/features/tiering/controller_requests.h"
 #include "storage/features/tiering/read/bucket_access.h"
 #include "storage/features/tiering/replicas/replica_work.h"
-#include "storage/features/tiering/restore_point/log_cuts.h"
 #include "storage/features/tiering/upload/uploader.h"
 
 namespace weir::tier {
@@ -20,8 +19,7 @@ ShardTier::ShardTier(Parts parts)
       uploader_(std::make_unique<Uploader>(
           UploadEnvironment{parts_.host, *parts_.core.clock, parts_.core.node->node_id(),
                             parts_.core.node->shard_count(), parts_.image, parts_.find,
-                            parts_.core.node->AsNode(), parts_.status, parts_.config})),
-      log_cuts_(std::make_unique<LogCuts>(*uploader_)) {
+                            parts_.core.node->AsNode(), parts_.status, parts_.config})) {
   if (parts_.host.objects != nullptr) {
     access_ = std::make_unique<BucketAccess>(
         parts_.host,
@@ -51,8 +49,8 @@ void ShardTier::StartBackgroundWork(const ShardTier& first) {
                          std::bind_front(&broker::Partitions::DirectoryOf, parts_.core.partitions),
                          *uploader_, parts_.status});
   if (claim_ == nullptr) return;
-  background_ =
-      std::make_unique<BackgroundWork>(parts_, *claim_, *uploader_, first.compaction_turns_);
+  background_ = std::make_unique<BackgroundWork>(parts_, write_backup_, *claim_, *uploader_,
+                                                 first.compaction_turns_);
   background_->Reconsider();
 }
 

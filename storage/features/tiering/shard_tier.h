@@ -14,6 +14,7 @@
 #include "common/host/task.h"
 #include "common/metadata/image.h"
 #include "storage/features/tiering/config.h"
+#include "storage/features/tiering/maintenance/maintenance.h"
 #include "storage/features/tiering/remote_log_writer.h"
 #include "storage/features/tiering/status/status.h"
 #include "storage/shard/shard_core.h"
@@ -23,8 +24,6 @@ namespace weir::tier {
 
 class BackgroundWork;
 class BucketAccess;
-class ClaimMonitor;
-class LogCuts;
 class ReplicaWork;
 class Uploader;
 
@@ -45,6 +44,8 @@ class ShardTier {
   explicit ShardTier(Parts parts);
   ~ShardTier();
 
+  // Before StartBackgroundWork.
+  void WriteBackupsWith(BackupWriter writer) { write_backup_ = std::move(writer); }
   // Once all shards of the node exist. `first` is the first shard's.
   void StartBackgroundWork(const ShardTier& first);
   // As in Maintenance.
@@ -64,8 +65,8 @@ class ShardTier {
   void Closing(const PartitionId& id);
 
   RemoteLogWriter& writer();
-  // From any strand, for use on this one.
-  LogCuts* log_cuts() const { return log_cuts_.get(); }
+  Uploader& uploader() { return *uploader_; }
+  const Parts& parts() const { return parts_; }
   // Null without a bucket.
   partition::RemoteTier* access();
 
@@ -77,7 +78,7 @@ class ShardTier {
   // All shards use the first one's.
   const std::shared_ptr<sharding::TurnQueue> compaction_turns_;
   const std::unique_ptr<Uploader> uploader_;
-  const std::unique_ptr<LogCuts> log_cuts_;
+  BackupWriter write_backup_;
   // Null without a bucket.
   std::unique_ptr<BucketAccess> access_;
   std::unique_ptr<ClaimMonitor> claim_;

@@ -10,11 +10,8 @@
 #include "storage/features/tiering/access_rules.h"
 #include "storage/features/tiering/admin/node_service.h"
 #include "storage/features/tiering/admin/tiering_service.h"
-#include "storage/features/tiering/backup/group_backup_service.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/replicas/replica_work.h"
-#include "storage/features/tiering/restore/restore_service.h"
-#include "storage/features/tiering/restore_point/restore_point_service.h"
 #include "storage/features/tiering/shard_tier.h"
 #include "storage/features/tiering/status/shard_monitor.h"
 #include "storage/features/tiering/status/tier_series.h"
@@ -37,8 +34,7 @@ void AddRootTo(partition::PartitionState& state) {
 }  // namespace
 
 struct TieringFeature::State {
-  State(const storage::ShardCore& core, const TierConfig& config)
-      : host(core.host), copy_bytes(config.maintenance_bytes / 2) {
+  State(const storage::ShardCore& core, const TierConfig& config) : host(core.host) {
     auto image = [catalog = core.catalog]() -> const metadata::Image& { return catalog->image(); };
     if (host.objects != nullptr) host.objects = monitor.emplace(host, status, image).store();
     tier.emplace(ShardTier::Parts{host, core, image,
@@ -48,7 +44,6 @@ struct TieringFeature::State {
 
   // Its object store is the monitor's, which counts the requests.
   host::Host host;
-  const int64_t copy_bytes;
   Status status;
   // Empty on a node without a bucket.
   std::optional<ShardMonitor> monitor;
@@ -86,15 +81,10 @@ void TieringFeature::LeadershipChanged(const PartitionId& id) { tier().Leadershi
 
 void TieringFeature::Closing(const PartitionId& id) { tier().Closing(id); }
 
-host::Methods TieringFeature::ClientMethods() {
-  host::Methods methods = TieringMethods(core_);
-  methods.merge(RestoreMethods({state_->host, &core_, state_->copy_bytes}));
-  return methods;
-}
+host::Methods TieringFeature::ClientMethods() { return TieringMethods(core_); }
 
 host::Methods TieringFeature::InternalMethods() {
   std::vector<MonitoredShard> monitored;
-  std::vector<CuttingShard> cutting;
   std::vector<ReplicaShard> replicas;
   for (const TieringFeature* shard : shards_) {
     host::Strand* strand = &shard->core_.host.strand;
@@ -102,12 +92,10 @@ host::Methods TieringFeature::InternalMethods() {
     monitored.push_back({strand, shard->core_.catalog, monitor ? &*monitor : nullptr,
                          std::bind_front(&broker::Partitions::Find, shard->core_.partitions),
                          std::bind_front(&ShardTier::StartScrub, &shard->tier())});
-    cutting.push_back({strand, shard->tier().log_cuts()});
     replicas.push_back({strand, std::bind_front(&ShardTier::replica_work, &shard->tier())});
   }
-  host::Methods methods = GroupBackupMethods(core_.coordinators);
-  methods.merge(RestorePointMethods(&core_.host.strand, core_.coordinators, std::move(cutting)));
-  methods.merge(NodeTieringMethods(state_->host, core_.node->node_id(), std::move(monitored)));
+  host::Methods methods =
+      NodeTieringMethods(state_->host, core_.node->node_id(), std::move(monitored));
   methods.merge(ReplicaMethods(core_.host.strand, replicas));
   return methods;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tiered storage, backups and restores (docs/design/tiered-storage.md). It also exists on a node
+// Tiered storage (docs/design/tiered-storage.md). It also exists on a node
 // without a bucket, so that tiering can be turned off there.
 #pragma once
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/base/ids.h"
-#include "storage/features/tiering/backup/backup.h"
+#include "storage/features/tiering/stored_backup/backup.h"
 #include "tests/checker/findings.h"
 
 namespace weir::checker {

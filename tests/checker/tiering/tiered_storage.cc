@@ -7,8 +7,8 @@
 
 #include "common/metadata/diff.h"
 #include "common/metadata/tiering.h"
-#include "storage/features/tiering/backup/backup.h"
 #include "storage/features/tiering/claim/markers.h"
+#include "storage/features/tiering/stored_backup/backup.h"
 #include "storage/storage_node.h"
 #include "tests/checker/tiering/pending_work.h"
 

@@ -7,7 +7,7 @@
 #include "common/base/error.h"
 #include "common/base/time.h"
 #include "common/metadata/image.h"
-#include "storage/features/tiering/backup/backup.h"
+#include "storage/features/tiering/stored_backup/backup.h"
 
 namespace weir::tier {
 

@@ -13,8 +13,8 @@
 #include "common/base/planted_bug.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/tiering.h"
-#include "storage/features/tiering/backup/backup_objects.h"
-#include "storage/features/tiering/backup/topic_restore_marker.h"
+#include "storage/features/tiering/stored_backup/backup_objects.h"
+#include "storage/features/tiering/stored_backup/topic_restore_marker.h"
 
 namespace weir::tier {
 namespace {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "common/host/task.h"
-#include "storage/features/tiering/backup/backup.h"
 #include "storage/features/tiering/maintenance/sweeper.h"
+#include "storage/features/tiering/stored_backup/backup.h"
 #include "storage/features/tiering/tasks/task_scope.h"
 
 namespace weir::tier {

@@ -11,13 +11,13 @@
 #include "common/base/planted_bug.h"
 #include "common/host/deadline_timer.h"
 #include "common/metadata/tiering.h"
-#include "storage/features/tiering/backup/backup_objects.h"
-#include "storage/features/tiering/backup/topic_restore_marker.h"
 #include "storage/features/tiering/maintenance/backup_guard.h"
 #include "storage/features/tiering/maintenance/backup_retention.h"
 #include "storage/features/tiering/maintenance/core/schedule.h"
 #include "storage/features/tiering/maintenance/standby_backups.h"
 #include "storage/features/tiering/maintenance/sweeper.h"
+#include "storage/features/tiering/stored_backup/backup_objects.h"
+#include "storage/features/tiering/stored_backup/topic_restore_marker.h"
 
 namespace weir::tier {
 namespace {

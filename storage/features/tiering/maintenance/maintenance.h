@@ -11,15 +11,17 @@
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "common/metadata/image.h"
-#include "storage/features/tiering/backup/backup.h"
 #include "storage/features/tiering/claim/claim_monitor.h"
 #include "storage/features/tiering/maintenance/scrubber.h"
 #include "storage/features/tiering/status/status.h"
+#include "storage/features/tiering/stored_backup/backup.h"
 #include "storage/features/tiering/tasks/task_scope.h"
 
 namespace weir::tier {
 
 class StandbyBackups;
+
+using BackupWriter = std::function<host::Task<Result<WrittenBackup>>(TaskScope&, metadata::Image)>;
 
 class Maintenance {
  public:
@@ -29,7 +31,7 @@ class Maintenance {
     NodeId self;
     MetadataSource metadata;
     ClaimMonitor& claim;
-    std::function<host::Task<Result<WrittenBackup>>(TaskScope&, metadata::Image)> write_backup;
+    BackupWriter write_backup;
     Status& status;
   };
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "common/metadata/tiering.h"
-#include "storage/features/tiering/backup/backup_objects.h"
+#include "storage/features/tiering/stored_backup/backup_objects.h"
 
 namespace weir::tier {
 namespace {

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/backup/restore/topic_restorer.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <chrono>
+#include <vector>
+
+#include "common/base/concat.h"
+#include "common/metadata/cluster_config.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/mirror.h"
+#include "common/metadata/topic_name.h"
+#include "storage/broker/catalog.h"
+#include "storage/features/backup/restore/backup_choice.h"
+#include "storage/features/backup/restore/restore_plan.h"
+#include "storage/features/backup/restore/restore_preview.h"
+#include "storage/features/backup/restore/tail_adoption.h"
+#include "storage/features/tiering/core/data_object.h"
+#include "storage/features/tiering/stored_backup/backup_objects.h"
+#include "storage/features/tiering/tasks/object_requests.h"
+
+namespace weir::tier {
+namespace {
+
+constexpr Duration kProgressInterval = std::chrono::seconds(2);
+constexpr Duration kProgressPoll = std::chrono::milliseconds(20);
+constexpr int64_t kCopyWorkersMax = 4;
+
+std::unexpected<Refusal> NotBegun(const Error& error) {
+  return Refuse(ErrorCode::kOperationNotAttempted, error.message);
+}
+
+std::unexpected<Refusal> NameIsTaken(const std::string& name) {
+  return Refuse(
+      ErrorCode::kTopicAlreadyExists,
+      "the topic " + name + " exists: restore it under another name with --as, or delete it first");
+}
+
+}  // namespace
+
+const metadata::Image& TopicRestorer::image() const { return with_.core->image(); }
+
+host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Run(Request request) {
+  if (request.new_topic().empty()) request.set_new_topic(request.topic());
+  CO_RETURN_IF_ERROR(CheckRequest(request));
+  if (Continues(request)) co_return co_await AwaitProgress();
+  if (!request.validate_only() && job_ && job_->copy) {
+    co_return Refuse(ErrorCode::kOperationNotAttempted, "this node is still restoring the topic " +
+                                                            job_->request.new_topic() +
+                                                            "; try again when that is done");
+  }
+  co_return co_await Begin(std::move(request));
+}
+
+Answer<void> TopicRestorer::CheckRequest(const Request& request) const {
+  if (with_.host.objects == nullptr) {
+    return Refuse(ErrorCode::kOperationNotAttempted,
+                  "this node was started without --bucket, so there is no backup to restore from");
+  }
+  if (image().bucket.origin.is_nil() || image().bucket.is_restoring) {
+    return Refuse(ErrorCode::kOperationNotAttempted,
+                  "a topic can be restored only into a running cluster that owns its bucket; a new "
+                  "cluster needs weir cluster restore");
+  }
+  for (const std::string& name : {request.topic(), request.new_topic()}) {
+    RETURN_IF_ERROR(metadata::ValidateTopicName(name));
+    if (!metadata::IsInternalTopic(name)) continue;
+    return Refuse(ErrorCode::kInvalidRequest, name + " is one of the cluster's internal topics");
+  }
+  if (request.retention_ms() < -1) {
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "the retention must be a number of milliseconds, or -1 for no limit");
+  }
+  return metadata::RequireLevel(image(), metadata::kRecoveryLevel, "restores of one topic");
+}
+
+// The outcome of a job is only for its own caller: the topic may have been deleted again since.
+bool TopicRestorer::Continues(const Request& request) const {
+  if (!job_ || request.validate_only()) return false;
+  if (!job_->copy) return request.topic_id() == job_->response.topic_id();
+  const Request& begun = job_->request;
+  return request.topic() == begun.topic() && request.new_topic() == begun.new_topic() &&
+         request.retention_ms() == begun.retention_ms() &&
+         (request.backup().id() == job_->response.backup() ||
+          request.backup().SerializeAsString() == begun.backup().SerializeAsString());
+}
+
+host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request) {
+  const auto markers = co_await ListTopicRestores(scope_.store(), image().bucket.origin);
+  if (!markers) co_return NotBegun(markers.error());
+  CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
+  // With its marker, the topic may still lack partitions.
+  const TopicId* existing = image().topic_ids.Find(request.new_topic());
+  if (existing != nullptr &&
+      std::ranges::count(*markers, *existing, &TopicRestoreMarker::copy) == 0) {
+    if (existing->ToBytes() != request.topic_id()) co_return NameIsTaken(request.new_topic());
+    Response response;
+    response.set_topic_id(request.topic_id());
+    response.set_done(true);
+    co_return response;
+  }
+  auto source = co_await FindSource(request);
+  if (!source) co_return std::unexpected(source.error());
+  // The copy finds a damaged tail by itself, and counts it.
+  if (request.validate_only()) {
+    std::erase_if(source->backup.cuts,
+                  [&](const auto& cut) { return cut.first.topic != source->topic; });
+    const auto dropped = co_await DropDamagedTails(
+        scope_.host(), TailFolder(image().bucket.origin, source->name), source->backup);
+    if (!dropped) co_return NotBegun(dropped.error());
+  }
+  Response response = PreviewTopicRestore(source->backup, source->topic, image());
+  AddExpiryWarning(source->backup, source->topic, with_.host.clock.WallNow(), response);
+  response.set_backup(TextOf(source->name));
+  response.mutable_topic()->set_topic(request.new_topic());
+  for (const auto& [name, route] : image().routes) {
+    if (route.source != request.new_topic()) continue;
+    response.add_warnings(Concat("Route ", name, " copies all restored records again. To prevent ",
+                                 "that, delete it first, and create it again afterwards."));
+  }
+  if (request.validate_only()) co_return response;
+  const auto marker = co_await ChooseMarker({.copy = TopicId(with_.host.random.NextUuid()),
+                                             .source = source->topic,
+                                             .backup = source->name,
+                                             .written_at = with_.host.clock.WallNow(),
+                                             .name = request.new_topic()});
+  if (!marker) co_return std::unexpected(marker.error());
+  response.set_topic_id(marker->copy.ToBytes());
+  source->backup.groups = {};
+  source->backup.safe = {};
+  job_ = Job{std::move(request), std::move(response),
+             std::make_unique<TopicCopy>(scope_, std::move(source->backup), *marker)};
+  host::Spawn<Answer<void>>(CopyAndCreate(*job_->copy), [this](Answer<void> outcome) {
+    NoteProgress();
+    job_->response.set_done(outcome.has_value());
+    job_->outcome = std::move(outcome);
+    job_->copy.reset();
+  });
+  co_return co_await AwaitProgress();
+}
+
+host::Task<Answer<TopicRestorer::Source>> TopicRestorer::FindSource(Request request) {
+  const ClusterId origin = image().bucket.origin;
+  const auto names = co_await ListBackups(scope_.store(), origin);
+  if (!names) co_return NotBegun(names.error());
+  const auto chosen = ChosenBackups(*names, request.backup());
+  if (!chosen) co_return NotBegun(chosen.error());
+  std::string why = "is in no backup";
+  for (const BackupName& name : *chosen) {
+    auto backup = co_await LoadBackup(scope_.host(), origin, name);
+    // It has just expired.
+    if (!backup && backup.error().kind == Error::Kind::kNotFound) continue;
+    if (!backup) co_return NotBegun(backup.error());
+    const TopicId* found = backup->image.topic_ids.Find(request.topic());
+    if (found == nullptr) continue;
+    const TopicId topic = *found;
+    why = "was not tiered in any backup";
+    if (!IsRestoredFromBucket(*backup, topic)) continue;
+    // The copy is an ordinary topic, so no source will end its transactions.
+    backup->image.mirrored_topics.Erase(topic);
+    if (request.has_retention_ms()) {
+      backup->image.configs.Set({metadata::ConfigScope::kTopic, topic.ToString(), "retention.ms"},
+                                Concat(request.retention_ms()));
+    }
+    co_return Source{name, *std::move(backup), topic};
+  }
+  co_return Refuse(ErrorCode::kUnknownTopicOrPartition,
+                   Concat("the topic ", request.topic(), " ", why, " of the ", chosen->size(),
+                          " that were searched; only tiered topics have records in the bucket"));
+}
+
+// It goes on with an interrupted copy of the same records, and gives up any other of that name.
+host::Task<Answer<TopicRestoreMarker>> TopicRestorer::ChooseMarker(TopicRestoreMarker wanted) {
+  const ClusterId origin = image().bucket.origin;
+  auto markers = co_await ListTopicRestores(scope_.store(), origin);
+  if (!markers) co_return NotBegun(markers.error());
+  std::erase_if(*markers, [&](const TopicRestoreMarker& each) { return each.name != wanted.name; });
+  const auto same = std::ranges::find_if(*markers, [&](const TopicRestoreMarker& each) {
+    return each.source == wanted.source && each.backup == wanted.backup &&
+           each.Age(wanted.written_at) < TopicRestoreMarker::kLifetime / 2;
+  });
+  if (same != markers->end()) wanted = *same;
+  const TopicId* existing = image().topic_ids.Find(wanted.name);
+  if (existing != nullptr && *existing != wanted.copy) co_return NameIsTaken(wanted.name);
+  for (const TopicRestoreMarker& other : *markers) {
+    if (other.Key(origin) == wanted.Key(origin)) continue;
+    const auto deleted = co_await DeleteObject(scope_.store(), other.Key(origin));
+    if (!deleted) co_return NotBegun(deleted.error());
+  }
+  co_return wanted;
+}
+
+host::Task<Answer<void>> TopicRestorer::CopyAndCreate(TopicCopy& copy) {
+  const TopicRestoreMarker& marker = copy.marker();
+  const auto workers = std::clamp<int64_t>(with_.copy_bytes / kObjectBytesMax, 1, kCopyWorkersMax);
+  if (const auto copied = co_await copy.Run(static_cast<int>(workers)); !copied) {
+    const bool is_lasting = copied.error().is_missing_or_corrupt();
+    co_return Refuse(ErrorCode::kUnknownServerError,
+                     Concat("the topic is not restored: ", copied.error().message,
+                            is_lasting ? "; choose another backup" : "; run it again to go on"));
+  }
+  const TopicId* existing = image().topic_ids.Find(marker.name);
+  if (existing != nullptr && *existing != marker.copy) co_return NameIsTaken(marker.name);
+  const metadata::Topic topic{marker.copy, marker.name, with_.host.clock.WallNow()};
+  const std::vector<MetadataBatch> batches =
+      TopicBatches(copy.backup(), marker.source, topic, image());
+  CO_RETURN_IF_ERROR(co_await controller_.RestoreMetadata(image().bucket, batches));
+  LOG(INFO) << "restored the topic " << marker.name << " from the backup " << TextOf(marker.backup);
+  const auto unmarked = co_await DeleteObject(scope_.store(), marker.Key(image().bucket.origin));
+  LOG_IF(WARNING, !unmarked) << "its marker stays for a day: " << unmarked.error();
+  co_return Answer<void>();
+}
+
+host::Task<Answer<TopicRestorer::Response>> TopicRestorer::AwaitProgress() {
+  const Instant deadline = with_.host.clock.Now() + kProgressInterval;
+  while (job_->copy && with_.host.clock.Now() < deadline) co_await scope_.Sleep(kProgressPoll);
+  if (!job_->outcome) co_return std::unexpected(job_->outcome.error());
+  if (job_->copy) NoteProgress();
+  co_return job_->response;
+}
+
+void TopicRestorer::NoteProgress() {
+  job_->response.set_copied_bytes(job_->copy->copied_bytes());
+  job_->response.set_damaged_count(job_->copy->damaged_count());
+}
+
+}  // namespace weir::tier
