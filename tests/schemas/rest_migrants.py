@@ -163,6 +163,8 @@ class Migrants(unittest.TestCase):
         self.create("named", "confluent.schema.validation.context.name=.")
         line = "echo {} | weir produce named --value-schema :.old:refunds 2>&1 || true"
         self.assertIn("choose a subject there", self.cluster.run("sh", "-c", line))
+        line = line.replace("named", "copies")
+        self.assertIn("context.name=.old on the topic", self.cluster.run("sh", "-c", line))
 
     def test_all_contexts_inherit_from_the_global_one(self):
         self.registry.call("PUT /config/:.__GLOBAL:", {"compatibility": "NONE"})

@@ -154,6 +154,11 @@ Call<v1::GetSchemaVersionResponse> GetSchemaVersion(Registry* registry, host::Ca
   if (!subject) co_return std::unexpected(subject.error());
   auto response = co_await ConfirmingMisses(
       registry, [&] { return ReadVersion(registry->state(), access, *subject, request); });
+  if (response && !request.topic().empty() &&
+      InContextOfTopic(*registry, request.topic(), "").empty()) {
+    CO_RETURN_IF_ERROR(CheckReadsBack(registry->state(), request.topic(),
+                                      {{*subject}, {response->version().id()}}));
+  }
   if (response && (request.serialized() || request.resolved())) {
     const auto serialized = co_await Reformat(registry, PartsOf(*subject).context,
                                               {request.serialized(), request.resolved()},

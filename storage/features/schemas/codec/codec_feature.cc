@@ -26,8 +26,12 @@ Call<FoundVersion> FindChosenVersion(Registry* registry, const storage::JsonToEn
   const SubjectAccess access(*registry, field->caller, admin::v1::Records::kProduceRecord.name);
   const Outcome<void> allowed = access.Authorize(security::Operation::kRead, *subject);
   if (!allowed) co_return std::unexpected(allowed.error());
-  co_return co_await ConfirmingMisses(
+  const auto found = co_await ConfirmingMisses(
       registry, [&] { return FindShownVersion(registry, *subject, field->schema.version()); });
+  if (found && InContextOfTopic(*registry, field->topic, "").empty()) {
+    CO_RETURN_IF_ERROR(CheckReadsBack(registry->state(), field->topic, *found));
+  }
+  co_return found;
 }
 
 Answer<std::string> EncodeWith(const schema::Schema& by, const FoundVersion& found,

@@ -5,6 +5,8 @@
 #include <set>
 #include <variant>
 
+#include <functional>
+#include "common/base/concat.h"
 #include "storage/features/schemas/core/subject.h"
 
 namespace weir::registry {
@@ -182,6 +184,27 @@ ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_vi
     if (!is_own || is_there || context.empty()) doubt = ContextDoubt::kAmbiguous;
   }
   return doubt;
+}
+
+Outcome<void> CheckReadsBack(const State& state, const std::string& topic,
+                             const FoundVersion& chosen) {
+  std::vector subjects = {schema::DefaultSubjectOf(topic, schema::Part::kKey),
+                          schema::DefaultSubjectOf(topic, schema::Part::kValue)};
+  const auto is_chosen = [&](const std::string& subject) {
+    return PartsOf(Unaliased(state, subject)).name == PartsOf(chosen.key.subject).name;
+  };
+  if (std::ranges::any_of(subjects, is_chosen)) std::erase_if(subjects, std::not_fn(is_chosen));
+  const SchemaKey key = chosen.schema_key();
+  for (const std::string& subject : subjects) {
+    const auto read = FindSchema(state, key.id, Unaliased(state, subject));
+    if (!read || ReadAlike(state, *read, key)) continue;
+    return Reject(Code::kInvalidSubject,
+                  Concat("in ", Quoted(topic), " the id ", key.id,
+                         " is read as a schema of another context: choose a subject there, or set "
+                         "confluent.schema.validation.context.name=",
+                         key.context.empty() ? "." : key.context, " on the topic"));
+  }
+  return {};
 }
 
 bool IsUnder(const State& state, const SchemaKey& key, std::string_view subject_name) {

@@ -52,6 +52,9 @@ inline constexpr char kElsewhereReason[] =
 ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject);
 // The same for a GUID, which schemas share if they differ only in what their references name.
 ContextDoubt DoubtAboutGuid(const State& state, const SchemaKey& key, std::string_view subject);
+// Rejects a version whose id a topic that names no context would read as another schema.
+Outcome<void> CheckReadsBack(const State& state, const std::string& topic,
+                             const FoundVersion& chosen);
 // Whether a version of that subject has the schema, in the schema's context. A soft-deleted version
 // counts, as it does for a read by id.
 bool IsUnder(const State& state, const SchemaKey& key, std::string_view subject_name);
