@@ -12,6 +12,7 @@
 #include "cli/mirroring/mirror_output.h"
 #include "cli/mirroring/spec_arguments.h"
 #include "cli/words/joined.h"
+#include "proto/admin/schemas.pb.h"
 
 namespace weir::cli {
 namespace {
@@ -74,12 +75,27 @@ void WarnOfUncopiedTopics(const std::string& mirror, const admin::CreateMirrorRe
             << "\nTo make them follow the source: weir mirror failback " << mirror << '\n';
 }
 
+host::Task<void> WarnOfOwnSchemaIds(Cluster& cluster) {
+  admin::UpdateSchemaSettingsRequest request;
+  request.set_source_max_id(0);
+  request.set_validate_only(true);
+  const auto planned = co_await Ask<admin::UpdateSchemaSettingsResponse>(
+      cluster, "Schemas/UpdateSchemaSettings", request);
+  if (!planned || planned->own_max_id() == 0) co_return;
+  std::cerr
+      << "weir: warning: this cluster has chosen the schema ids up to " << planned->own_max_id()
+      << " itself. One that exists can conflict with the source's. One that was deleted "
+         "permanently gets the source's schema, which misreads older records that carry it.\n";
+}
+
 host::Task<int> CreateMirror(Cluster& cluster, Common common, MirrorOptions options) {
   const auto definition = NewDefinition(options.spec);
   if (!definition) co_return Complain(definition.error().message, kUsage);
   auto request =
       WithDefinition(MirrorRequest<admin::CreateMirrorRequest>(options.name), *definition);
   request.set_validate_only(common.dry_run);
+  if (!definition->spec.source().schema_registry_url().empty())
+    co_await WarnOfOwnSchemaIds(cluster);
   const auto created = co_await AskWithSource<admin::CreateMirrorResponse>(
       cluster, "Mirrors/CreateMirror", std::move(request));
   if (!created) co_return Complain(created.error());
@@ -106,6 +122,9 @@ host::Task<int> UpdateMirror(Cluster& cluster, Common common, MirrorOptions opti
   auto request =
       WithDefinition(MirrorRequest<admin::UpdateMirrorRequest>(options.name), *definition);
   request.set_validate_only(common.dry_run);
+  if (spec.source().schema_registry_url().empty() &&
+      !definition->spec.source().schema_registry_url().empty())
+    co_await WarnOfOwnSchemaIds(cluster);
   const auto updated = co_await AskWithSource<admin::UpdateMirrorResponse>(
       cluster, "Mirrors/UpdateMirror", std::move(request));
   const int code = PrintMirrorStatus(common, options.name, updated);

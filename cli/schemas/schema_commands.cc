@@ -218,7 +218,8 @@ int ConfirmDeletion(const Common& common, const SchemaOptions& options,
     std::cerr << "This destroys no id, because other versions have the same schemas.\n";
   } else {
     std::cerr << "This destroys the ids " << TextOf(ListOf(planned.destroyed_ids()))
-              << ". Records that carry one of them can no longer be decoded.\n";
+              << ". Records that carry one of them can no longer be decoded. If an import or a "
+                 "mirror brings the same id, they are misread.\n";
   }
   return Confirmed(common, "this cannot be undone", "Delete " + what + " permanently?");
 }

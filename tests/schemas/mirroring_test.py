@@ -131,6 +131,17 @@ class Mirroring(unittest.TestCase):
         target.weir("topic", "trim", "orders", "--before", "10", "-y")
         eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 5))
 
+    def test_an_id_with_a_second_meaning_is_reported(self):
+        _, node, old = self.start_cluster()
+        target, _, new = self.start_cluster()
+        old.register("orders-value", '"long"')
+        new.register("own", '"int"')
+        new.call("DELETE /subjects/own")
+        self.assertIn("misread", target.run("sh", "-c", "weir schema delete own --permanent -y 2>&1"))
+        line = f"weir mirror create dr --source {node['kafka']} --sync-interval 200ms"
+        line += f" --source-registry {node['schema_registry']} 2>&1"
+        self.assertIn("schema ids up to 1", target.run("sh", "-c", line))
+
     def test_the_gap_in_ids_outlasts_the_mirrored_topics(self):
         source, node, _ = self.start_cluster()
         target, _, new = self.start_cluster()

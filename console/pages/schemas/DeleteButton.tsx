@@ -35,7 +35,8 @@ function Destruction({ planned }: { planned: DeleteSchemasResponse }): JSX.Eleme
       {ids.length > 0 ? (
         <Notice tone="warning">
           It destroys the {listed("schema id", ids)}. Records that carry{" "}
-          {ids.length === 1 ? "it" : "one of them"} can no longer be decoded.
+          {ids.length === 1 ? "it" : "one of them"} can no longer be decoded. If an import or a
+          mirror brings the same id, they are misread.
         </Notice>
       ) : (
         <p>It destroys no schema id, because other versions have the same schemas.</p>
