@@ -142,6 +142,14 @@ class Mirroring(unittest.TestCase):
         line += f" --source-registry {node['schema_registry']} 2>&1"
         self.assertIn("schema ids up to 1", target.run("sh", "-c", line))
 
+        eventually(lambda: self.assertEqual(contents(new), contents(old)))
+        old.call("PUT /mode?force=true", {"mode": "IMPORT"})
+        for permanent in ("false", "true"):
+            old.call(f"DELETE /subjects/orders-value?permanent={permanent}")
+        old.register("orders-value", '"string"', id=1, version=1)
+        describe = ("sh", "-c", "weir mirror describe dr; true")
+        eventually(lambda: self.assertIn("belongs to another schema", target.run(*describe)))
+
     def test_the_gap_in_ids_outlasts_the_mirrored_topics(self):
         source, node, _ = self.start_cluster()
         target, _, new = self.start_cluster()

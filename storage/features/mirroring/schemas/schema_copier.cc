@@ -264,7 +264,8 @@ host::Task<Answer<SchemaCopier::Missing>> SchemaCopier::TryToCopy(SubjectVersion
   wanted->set_deleted(!listing->live.contains(key.version));
   const auto here = listing->here.find(key.version);
   const SchemaVersion* present = here == listing->here.end() ? nullptr : &here->second;
-  if (present != nullptr && present->id() == wanted->id() && ledger_.IsRevisited(key)) {
+  const size_t digest = std::hash<std::string>()(wanted->schema().SerializeAsString());
+  if (present != nullptr && present->id() == wanted->id() && ledger_.IsUnchanged(key, digest)) {
     ledger_.MarkCopied(key);
     co_return Missing();
   }
@@ -290,6 +291,8 @@ host::Task<Answer<SchemaCopier::Missing>> SchemaCopier::TryToCopy(SubjectVersion
   const Answer<void> written =
       co_await Write(key, *std::move(wanted), present == nullptr, replaces);
   if (!written) co_return std::unexpected(written.error());
+  if (listing->all.upper_bound(key.version) == listing->all.end())
+    ledger_.SetLatestDigest(key.subject, digest);
   // Otherwise a version that the source has destroyed could stay the latest.
   for (const auto& [number, version] : listing->here) {
     if (replaces && number > key.version && !listing->all.contains(number))

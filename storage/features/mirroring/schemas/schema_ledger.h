@@ -43,9 +43,13 @@ class SchemaLedger {
                      const std::string& conflict);
 
   bool IsCopied(const schema::SubjectVersion& key) const;
-  // It was copied, and only its id has to be compared again.
-  bool IsRevisited(const schema::SubjectVersion& key) {
-    return Entry(key.subject).revisited == key.version;
+  // It was copied, had the same digest when it was last read, and needs only its id compared.
+  bool IsUnchanged(const schema::SubjectVersion& key, size_t digest) {
+    Subject& entry = Entry(key.subject);
+    return entry.revisited == key.version && entry.latest_digest == digest;
+  }
+  void SetLatestDigest(const std::string& subject, size_t digest) {
+    Entry(subject).latest_digest = digest;
   }
   // A later version than the source's `latest` was copied.
   bool HasShrunk(const schema::SubjectVersion& latest) {
@@ -73,6 +77,7 @@ class SchemaLedger {
     std::vector<int32_t> copied;
     bool has_conflict = false;
     int32_t revisited = 0;
+    size_t latest_digest = 0;
   };
 
   void Revisit(const std::string& subject);
