@@ -72,6 +72,17 @@ class Migrants(unittest.TestCase):
             self.create(topic)
             self.assertIn('\n"abc"', self.send(topic, entry["id"], b'"abc"'))
 
+    def test_a_wrapper_keeps_its_unknown_fields(self):
+        text = 'import "google/protobuf/wrappers.proto"; '
+        text += 'message M { google.protobuf.BoolValue b = 1; }'
+        number = self.post("wrapped-value", proto(text))["id"]
+        self.create("wrapped")
+        self.send("wrapped", number, b"\0\x0a\4\x08\1\x10\7")
+        printed = self.cluster.run("weir", "consume", "wrapped")
+        self.assertIn("@unknown", printed)
+        self.cluster.run("weir", "produce", "wrapped", "--value-schema", given=printed)
+        self.assertEqual(self.cluster.run("weir", "consume", "wrapped"), 2 * printed)
+
     def test_a_legacy_namespace_is_decoded_and_can_evolve(self):
         self.import_one("cdc-value", 901, body(record("prod-db.2024.Value", "a")))
         self.assertEqual(self.post("cdc-value", body(record("prod-db.2024.Value")))["version"], 2)

@@ -95,6 +95,7 @@ bool JsonDecoder::WriteWellKnown(const MessageType& type, const MessageView& vie
     case WellKnown::kNone:
       return false;
     case WellKnown::kWrapper:
+      if (is_exact_ && view.unknown_number() && !type.fields[0].is_repeated) return false;
       WriteField(type.fields[0], view.all(), depth);
       return true;
     case WellKnown::kValue:

@@ -195,7 +195,10 @@ Checked<std::string> JsonEncoder::Encode(const MessageType& type) {
 bool JsonEncoder::ReadMessage(const MessageType& type, Token token, int depth, std::string& out) {
   if (depth > kPayloadDepthMax) return FailTooDeep();
   const WellKnown kind = type.well_known;
-  if (kind == WellKnown::kWrapper) return ReadField(type.fields[0], token, depth, out);
+  // A scalar's wrapper is an object only if it has unknown fields.
+  if (kind == WellKnown::kWrapper &&
+      (token != Token::kObject || type.fields[0].is_repeated || !PeekMember("@unknown")))
+    return ReadField(type.fields[0], token, depth, out);
   if (kind == WellKnown::kValue) return ReadElement(KindOf(type, token), token, depth, out);
   const bool has_string = kind != WellKnown::kNone && kind != WellKnown::kAny;
   if (has_string && token == Token::kString) return ReadWellKnownString(type, out);
