@@ -66,7 +66,9 @@ class Migrants(unittest.TestCase):
         )
 
     def test_a_class_of_another_dialect_is_reported_and_blames_no_record(self):
-        for topic, pattern in ("posix", "^[[:alpha:]]+$"), ("java", "^[a-z&&[^x]]+$"):
+        patterns = {"posix": "^[[:alpha:]]+$", "java": "^[a-z&&[^x]]+$"}
+        patterns["pairs"] = r"[\uD800-\uDBFF][\uDC00-\uDFFF]"
+        for topic, pattern in patterns.items():
             entry = self.post(f"{topic}-value", body({"pattern": pattern}, schemaType="JSON"))
             self.assertIn("class", entry["warning"])
             self.create(topic)

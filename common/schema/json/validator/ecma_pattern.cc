@@ -139,6 +139,8 @@ class PatternTranslator {
   }
 
   void TranslateClass() {
+    if (rest_.starts_with("\\uDC00") || rest_.starts_with("\\udc00"))
+      result_.obstacle = "a class of UTF-16 surrogates";
     if (Take("]")) return Emit(R"([^\x00-\x{10FFFF}])");
     if (Take("^]")) return Emit(R"([\x00-\x{10FFFF}])");
     Emit(Take("^") ? "[^" : "[");
