@@ -45,6 +45,9 @@ COMMAND_CODE = _ALL_CODE + _UNOPTIMIZED
 # Clang refuses a precompiled header of other flags, even if they affect only the generated code.
 _OTHER_FLAGS = in_default_build(["-Xclang", "-fno-validate-pch"])
 
+# The names of symbols are half of a test program. --strip=never keeps them, and only relinks.
+_WITHOUT_SYMBOLS = select({"//bazel:stripped": ["-Wl,-s"], "//conditions:default": []})
+
 def _code():
     return _ALL_CODE + _OTHER_FLAGS if native.package_name().split("/")[0] == "cli" else CODE
 
@@ -120,6 +123,8 @@ def _program(rule, name, system, srcs, copts, deps, testonly, **kwargs):
     Nothing refers to a test, a benchmark or a flag, so the units go into an always-linked library.
     That works only for a real archive, not for objects between --start-lib and --end-lib.
     """
+    if testonly:
+        kwargs["linkopts"] = kwargs.get("linkopts", []) + _WITHOUT_SYMBOLS
     if len([src for src in srcs if src.endswith(".cc")]) > 1:
         _library(
             name + "_sources",
@@ -189,6 +194,7 @@ def weir_fuzz_test(name, srcs, deps = [], copts = [], size = "small", **kwargs):
             "//conditions:default": [],
         }),
         copts = _WARNINGS + CODE + copts + flags,
+        linkopts = _WITHOUT_SYMBOLS,
         deps = deps + precompiled + ["//tests/fuzz:target"] + select({
             "//tests/fuzz:libfuzzer": ["//tests/fuzz:libfuzzer_main"],
             "//conditions:default": ["//tests/fuzz:driver_main"],
