@@ -97,6 +97,12 @@ class SchemaImports(Case):
         self.sh("weir schema config reset")
         self.assertEqual(self.column("weir schema list :.moved:a", "compatibility"), ["FULL"])
 
+    def test_the_id_of_a_type_that_cannot_be_stored_is_skipped(self) -> None:
+        self.source.add("odd", 1, 70_000_000, "<a/>", schemaType="XML")
+        self.copy("--context xml", 1)
+        own = self.value("""weir schema register :.xml:own - <<< '"int"'""")["id"]
+        self.assertGreater(own, 71_000_000)
+
     def test_every_conflict_is_reported_and_the_rest_is_copied(self) -> None:
         self.sh(f"""
             weir schema register :.clash:money - <<< '{record("M", local="int")}'

@@ -203,8 +203,10 @@ class SourceWalk {
     auto version = Get(schema::VersionRoute(key), schema::ParseVersionDocument);
     if (!version) {
       copy_.unreadable.push_back({key.subject, key.version, {}, version.error().message});
+      if (const auto id = Get(schema::VersionRoute(key), schema::ParseVersionId)) MeetId(key, *id);
       return;
     }
+    MeetId(key, version->id());
     version->set_deleted(is_deleted);
     for (const auto& reference : version->schema().references()) {
       referenced_.insert(schema::ReferencedBy(key.subject, reference));
@@ -228,11 +230,12 @@ class SourceWalk {
     }
   }
 
+  void MeetId(const schema::SubjectVersion& key, int32_t id) {
+    int32_t& highest = copy_.max_ids[schema::ContextOfSubject(key.subject)];
+    highest = std::max(highest, id);
+  }
+
   void ReadMaxIds() {
-    for (const auto& [key, version] : copy_.versions) {
-      int32_t& highest = copy_.max_ids[schema::ContextOfSubject(key.subject)];
-      highest = std::max(highest, version.id());
-    }
     for (auto& [context, id] : copy_.max_ids)
       id = std::max(id, Get(schema::MaxIdRoute(context, id), schema::ParseMaxId).value_or(0));
     if (copy_.max_ids.empty()) copy_.max_ids[""] = 0;

@@ -146,6 +146,12 @@ Result<admin::SchemaVersion> ParseVersionDocument(std::string_view body) {
   return NotA("a schema whose references each have a name, a subject and a version from 1");
 }
 
+Result<int32_t> ParseVersionId(std::string_view body) {
+  const auto id = NumberFrom(0, MemberOf(DocumentIn(body), "id"));
+  if (!id) return NotA("a schema with an id of 32 bits");
+  return *id;
+}
+
 Result<int32_t> ParseMaxId(std::string_view body) {
   const auto id = NumberFrom(0, MemberOf(DocumentIn(body), "maxId"));
   if (!id) return NotA("a schema with a maxId of 32 bits");

@@ -34,6 +34,8 @@ Result<std::vector<std::string>> ParseNameList(std::string_view body);
 Result<std::vector<int32_t>> ParseVersionList(std::string_view body);
 // GET /subjects/S/versions/V. It sets the subject, the id, the GUID and the schema.
 Result<admin::v1::SchemaVersion> ParseVersionDocument(std::string_view body);
+// Only its id, which a version has even if Weir cannot store it.
+Result<int32_t> ParseVersionId(std::string_view body);
 // GET /schemas/ids/N?fetchMaxId=true. Not every registry has it.
 Result<int32_t> ParseMaxId(std::string_view body);
 // GET /schemas/ids/N/versions.

@@ -254,8 +254,12 @@ host::Task<Answer<SchemaCopier::Missing>> SchemaCopier::TryToCopy(SubjectVersion
     }
   }
   auto wanted = co_await Get(schema::VersionRoute(key), schema::ParseVersionDocument);
-  if (!wanted) co_return std::unexpected(wanted.error());
   const std::string context = schema::ContextOfSubject(key.subject);
+  if (!wanted && IsConflict(wanted.error())) {
+    if (const auto id = co_await Get(schema::VersionRoute(key), schema::ParseVersionId))
+      ledger_.MeetId(context, *id);
+  }
+  if (!wanted) co_return std::unexpected(wanted.error());
   if (!wanted->subject().empty() &&
       schema::QualifiedSubject(wanted->subject(), context) != key.subject) {
     co_return Conflict("an alias hides its versions at the source: remove the alias there");
