@@ -100,8 +100,14 @@ class SchemaImports(Case):
     def test_the_id_of_a_type_that_cannot_be_stored_is_skipped(self) -> None:
         self.source.add("odd", 1, 70_000_000, "<a/>", schemaType="XML")
         self.copy("--context xml", 1)
-        own = self.value("""weir schema register :.xml:own - <<< '"int"'""")["id"]
+        own = self.value("""weir schema register :.xml:own - <<< '"int"'""")[0]["id"]
         self.assertGreater(own, 71_000_000)
+
+    def test_own_ids_that_the_source_no_longer_serves_are_named(self) -> None:
+        own = self.value("""weir schema register :.overlap:own - <<< '"int"'""")[0]["id"]
+        self.source.add("later", 1, own + 1, '"long"')
+        line = f"weir schema import {self.source.url} --context overlap 2>&1"
+        self.assertIn(f"such as {own})", self.stage.run("sh", "-c", line))
 
     def test_every_conflict_is_reported_and_the_rest_is_copied(self) -> None:
         self.sh(f"""

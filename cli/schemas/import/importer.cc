@@ -6,6 +6,7 @@
 #include "cli/command/pages.h"
 #include "cli/output/progress_bar.h"
 #include "cli/schemas/schema_words.h"
+#include "common/base/concat.h"
 #include "common/base/excerpt.h"
 
 namespace weir::cli {
@@ -31,6 +32,7 @@ void ClearSetting(admin::SchemaSettings& settings, const std::string& key) {
 host::Task<ImportReport> Importer::Run() {
   for (const schema::ImportConflict& each : copy_.unreadable) Report(each);
   co_await ListTarget();
+  WarnOfOverlap();
   co_await ReserveIds(/*is_dry_run=*/true);
   if (!is_dry_run_) co_await ReserveIds(/*is_dry_run=*/false);
   const std::vector<schema::SubjectVersion> order = schema::InDependencyOrder(copy_);
@@ -61,6 +63,24 @@ host::Task<void> Importer::ReserveIds(bool is_dry_run) {
     if (!reserved && is_dry_run == is_dry_run_)
       Report({.subject = request.subject()}, reserved.error());
   }
+}
+
+// An id that both registries serve is compared, but nothing tells what the others meant there.
+void Importer::WarnOfOverlap() {
+  auto ids = target_ids_;
+  for (const auto& [key, version] : copy_.versions)
+    ids.erase({schema::ContextOfSubject(key.subject), version.id()});
+  std::erase_if(ids, [&](const auto& each) {
+    const auto max_id = copy_.max_ids.find(each.first);
+    return max_id == copy_.max_ids.end() || each.second > max_id->second;
+  });
+  if (ids.empty()) return;
+  report_.warnings.push_back(
+      Concat("this cluster has ids that the source may have used too, and that this import does "
+             "not compare (",
+             ids.size(), ", such as ", ids.begin()->second,
+             "). Unless they came from that source, its records with such an id are misread here: "
+             "import into a context of its own"));
 }
 
 host::Task<void> Importer::ListTarget() {

@@ -42,6 +42,7 @@ class Importer {
   using Settings = weir::admin::v1::SchemaSettings;
 
   host::Task<void> ListTarget();
+  void WarnOfOverlap();
   host::Task<void> ReserveIds(bool is_dry_run);
   // It is null after a failure.
   host::Task<const weir::admin::v1::GetSchemaSettingsResponse*> TargetSettings(std::string scope);
