@@ -64,6 +64,9 @@ class Migrants(unittest.TestCase):
                 "schema_validation_incomplete", str(self.cluster.weir("cluster", "health"))
             )
         )
+        self.registry.call("DELETE /subjects/odd-value")
+        recent = "topics/odd[^}]*last ten minutes"
+        eventually(lambda: self.assertRegex(str(self.cluster.weir("cluster", "health")), recent))
 
     def test_a_class_of_another_dialect_is_reported_and_blames_no_record(self):
         patterns = {"posix": "^[[:alpha:]]+$", "java": "^[a-z&&[^x]]+$"}

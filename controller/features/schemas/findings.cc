@@ -31,8 +31,9 @@ void FindSchemaRegistryProblems(const HealthFacts& facts, Findings& findings) {
          std::map(registry.validation_gaps().begin(), registry.validation_gaps().end())) {
       std::ostringstream message;
       message << Legible(gap)
-              << ". weir schema register --dry-run tells why. Register a corrected version and "
-                 "delete this one, or set weir.schema.validation.scope=id";
+              << ". weir schema register --dry-run tells why. Register a corrected version, "
+                 "move the producers to it and delete the old one, or set "
+                 "weir.schema.validation.scope=id";
       AddFinding(findings, Finding::SEVERITY_WARNING, "schema_validation_incomplete",
                  "topics/" + topic, message);
     }

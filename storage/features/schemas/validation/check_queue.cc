@@ -261,8 +261,11 @@ void CheckQueue::RecordUsage(const TopicId& topic, const Entry& entry, const Ver
   if (verdict || only_counts) {
     for (const SchemaUse& use : findings.uses) usage_.AddUse(topic, use, {.at = now});
   }
-  if (verdict && findings.unchecked_count > 0)
-    usage_.TallyOf(topic, only_counts).unchecked_records += findings.unchecked_count;
+  if (verdict && findings.unchecked_count > 0) {
+    UsageTable::Tally& tally = usage_.TallyOf(topic, only_counts);
+    tally.unchecked_records += findings.unchecked_count;
+    tally.unchecked_at = now;
+  }
   if (verdict) return;
   UsageTable::Tally& tally = usage_.TallyOf(topic, only_counts);
   if (verdict.error().code != ErrorCode::kInvalidRecord) {

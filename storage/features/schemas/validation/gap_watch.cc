@@ -13,6 +13,7 @@ namespace weir::registry {
 namespace {
 
 constexpr size_t kReportedGapsMax = 10;
+constexpr int64_t kUncheckedReportedForMs = 600'000;
 
 std::vector<std::pair<std::string, FoundVersion>> ValidatedVersions(const metadata::Image& image,
                                                                     const State& state) {
@@ -72,8 +73,20 @@ host::Task<void> GapWatch::Search(metadata::Image image, State state) {
   is_searching_ = false;
 }
 
-void GapWatch::Report(node::v1::HealthReport& report) const {
-  for (const auto& [topic, gap] : gaps_)
+void GapWatch::Report(const UsageTable& usage, node::v1::HealthReport& report) const {
+  const storage::ShardCore& core = registry_.core();
+  std::map<std::string, std::string> gaps = gaps_;
+  for (const auto& [key, tally] : usage.tallies()) {
+    if (!tally.unchecked_at ||
+        core.host.clock.WallNow().ms - tally.unchecked_at->ms > kUncheckedReportedForMs)
+      continue;
+    const metadata::Topic* topic = core.image().topics.Find(key.topic);
+    if (topic == nullptr || gaps.size() >= kReportedGapsMax) continue;
+    gaps.try_emplace(topic->name, "in the last ten minutes, records of " + topic->name +
+                                      " passed unchecked because Weir cannot apply "
+                                      "their schema in full");
+  }
+  for (const auto& [topic, gap] : gaps)
     (*report.mutable_schema_registry()->mutable_validation_gaps())[topic] = gap;
 }
 

@@ -8,6 +8,7 @@
 
 #include "proto/node/health.pb.h"
 #include "storage/features/schemas/replica/registry.h"
+#include "storage/features/schemas/validation/core/usage_table.h"
 
 namespace weir::registry {
 
@@ -17,7 +18,9 @@ class GapWatch {
   explicit GapWatch(Registry& registry) : registry_(registry) {}
 
   void Tick();
-  void Report(node::v1::HealthReport& report) const;
+  // Also reports the topics in which this shard has lately let records pass, whatever their
+  // subject.
+  void Report(const UsageTable& usage, node::v1::HealthReport& report) const;
 
  private:
   host::Task<void> Search(metadata::Image image, State state);

@@ -28,7 +28,9 @@ class ValidationFeature final : public storage::FeatureOf<ValidationFeature> {
     gate_.Tick();
     gaps_.Tick();
   }
-  void ReportHealth(node::v1::HealthReport& report) override { gaps_.Report(report); }
+  void ReportHealth(node::v1::HealthReport& report) override {
+    gaps_.Report(gate_.usage(), report);
+  }
 
   host::Methods ClientMethods() override;
   host::Methods InternalMethods() override;

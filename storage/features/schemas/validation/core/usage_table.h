@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include <optional>
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "storage/features/schemas/validation/core/batch_check.h"
@@ -28,6 +29,8 @@ class UsageTable {
     int64_t unchecked_records = 0;
     std::string latest_problem;
     WallTime latest_problem_at;
+    // When a record last passed because its schema allows no full check.
+    std::optional<WallTime> unchecked_at;
   };
   struct TallyKey {
     TopicId topic;
