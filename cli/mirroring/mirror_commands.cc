@@ -82,10 +82,11 @@ host::Task<void> WarnOfOwnSchemaIds(Cluster& cluster) {
   const auto planned = co_await Ask<admin::UpdateSchemaSettingsResponse>(
       cluster, "Schemas/UpdateSchemaSettings", request);
   if (!planned || planned->own_max_id() == 0) co_return;
-  std::cerr
-      << "weir: warning: this cluster has chosen the schema ids up to " << planned->own_max_id()
-      << " itself. One that exists can conflict with the source's. One that was deleted "
-         "permanently gets the source's schema, which misreads older records that carry it.\n";
+  std::cerr << "weir: warning: this cluster has chosen the schema ids up to "
+            << planned->own_max_id()
+            << " itself. Copied records with one of them are misread, unless --source-registry "
+               "finds the conflict. If one was deleted permanently, that flag gives it the "
+               "source's schema, which misreads older records.\n";
 }
 
 host::Task<int> CreateMirror(Cluster& cluster, Common common, MirrorOptions options) {
@@ -94,8 +95,7 @@ host::Task<int> CreateMirror(Cluster& cluster, Common common, MirrorOptions opti
   auto request =
       WithDefinition(MirrorRequest<admin::CreateMirrorRequest>(options.name), *definition);
   request.set_validate_only(common.dry_run);
-  if (!definition->spec.source().schema_registry_url().empty())
-    co_await WarnOfOwnSchemaIds(cluster);
+  co_await WarnOfOwnSchemaIds(cluster);
   const auto created = co_await AskWithSource<admin::CreateMirrorResponse>(
       cluster, "Mirrors/CreateMirror", std::move(request));
   if (!created) co_return Complain(created.error());

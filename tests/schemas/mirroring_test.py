@@ -150,6 +150,19 @@ class Mirroring(unittest.TestCase):
         describe = ("sh", "-c", "weir mirror describe dr; true")
         eventually(lambda: self.assertIn("belongs to another schema", target.run(*describe)))
 
+    def test_a_mirror_without_a_registry_warns_of_the_schemas_here(self):
+        source, node, _ = self.start_cluster()
+        target, _, new = self.start_cluster()
+        source.weir("topic", "create", "orders", "-p", "1")
+        new.register("own", '"int"')
+
+        def warns(words):
+            self.assertIn("misread", target.run("sh", "-c", f"weir mirror {words} 2>&1"))
+
+        warns(f"create dr --source {node['kafka']} --sync-interval 200ms")
+        eventually(lambda: warns("verify dr"))
+        warns("failover dr -y")
+
     def test_the_gap_in_ids_outlasts_the_mirrored_topics(self):
         source, node, _ = self.start_cluster()
         target, _, new = self.start_cluster()

@@ -14,6 +14,7 @@
 #include "common/metadata/internal_topics.h"
 #include "common/mirroring/settings.h"
 #include "storage/features/mirroring/account/core/accountant.h"
+#include "storage/features/mirroring/account/missing_schemas.h"
 #include "storage/features/mirroring/compare/local_log.h"
 #include "storage/features/mirroring/compare/methods.h"
 #include "storage/features/mirroring/compare/source_log.h"
@@ -65,6 +66,8 @@ class AccountReader {
       account_.LeftOut(
           "schema", "",
           "compatibility settings are never copied, nor the deletion of a copied version");
+    } else {
+      AddUncomparedSchemas(image_, account_);
     }
     if (LeavesOutOwnRegistry(link_.spec, *source_))
       account_.LeftOut("topic", metadata::kSchemasTopic, kUncopiedRegistryReason);

@@ -9,6 +9,7 @@
 
 #include "common/host/sleep.h"
 #include "common/host/work.h"
+#include "common/metadata/internal_topics.h"
 #include "common/records/contents.h"
 #include "common/schema/framing.h"
 #include "storage/features/mirroring/compare/local_log.h"
@@ -125,6 +126,14 @@ struct SchemaSearch {
 };
 
 }  // namespace
+
+void AddUncomparedSchemas(const metadata::Image& image, Account& account) {
+  if (image.TopicNamed(metadata::kSchemasTopic) == nullptr) return;
+  account.LeftOut(
+      "schema", "",
+      "the mirror has no --source-registry, so a copied record is misread if this cluster has "
+      "another schema under its id; weir schema import --dry-run compares them");
+}
 
 host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, metadata::Mirror mirror,
                                        std::map<std::string, TopicId> topics) {

@@ -13,6 +13,9 @@
 
 namespace weir::mirror {
 
+// For a mirror that copies no schemas.
+void AddUncomparedSchemas(const metadata::Image& image, Account& account);
+
 // It takes a few seconds at most, and says if it has not read all records.
 host::Task<Account> FindMissingSchemas(const storage::ShardCore* core, metadata::Mirror mirror,
                                        std::map<std::string, TopicId> topics);

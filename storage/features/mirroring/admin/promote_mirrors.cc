@@ -98,6 +98,8 @@ v1::MirrorAccount FailoverAccount(const metadata::Image& image, const metadata::
                                   const TopicsByName& topics, const MirrorObservation& observed) {
   Account of_copies;
   const auto definition = StoredDefinition(mirror);
+  if (definition && definition->spec.source().schema_registry_url().empty())
+    AddUncomparedSchemas(image, of_copies);
   for (const auto& [name, id] : topics) {
     if (definition && SkipsExpired(definition->spec, name) &&
         metadata::TopicConfigOf(image, id).is_compacted)
@@ -153,9 +155,7 @@ AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseComm
   }
   if constexpr (requires { response.account(); }) {
     *response.mutable_account() = FailoverAccount(mirrors.image(), *mirror, *topics, observed);
-    co_await AddMissingSchemas(&mirrors.core(), *mirror, *topics,
-
-                               response.mutable_account());
+    co_await AddMissingSchemas(&mirrors.core(), *mirror, *topics, response.mutable_account());
     if (observed.sync) {
       const auto compared = co_await CompareWithSnapshot(&mirrors.core(), *mirror);
       AddComparison(compared, *response.mutable_account());
