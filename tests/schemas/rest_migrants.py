@@ -88,6 +88,16 @@ class Migrants(unittest.TestCase):
         self.cluster.run("weir", "produce", "wrapped", "--value-schema", given=printed)
         self.assertEqual(self.cluster.run("weir", "consume", "wrapped"), 2 * printed)
 
+    def test_a_well_known_type_that_is_a_whole_record_keeps_its_name(self):
+        text = "package google.protobuf; message DoubleValue { double value = 1; } "
+        text += "message Int64Value { int64 value = 1; }"
+        number = self.post("bare-value", proto(text))["id"]
+        self.create("bare")
+        named = '{"@type":"google.protobuf.Int64Value","value":5}\n'
+        self.assertIn(named, self.send("bare", number, b"\2\2\x08\5"))
+        self.cluster.run("weir", "produce", "bare", "--value-schema", given=named)
+        self.assertEqual(self.cluster.run("weir", "consume", "bare"), 2 * named)
+
     def test_a_legacy_namespace_is_decoded_and_can_evolve(self):
         self.import_one("cdc-value", 901, body(record("prod-db.2024.Value", "a")))
         self.assertEqual(self.post("cdc-value", body(record("prod-db.2024.Value")))["version"], 2)

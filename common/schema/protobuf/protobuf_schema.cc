@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "common/pattern/json_reader.h"
 #include "common/schema/protobuf/compatibility.h"
 #include "common/schema/protobuf/payload/json_decoder.h"
@@ -98,12 +99,18 @@ class ProtobufSchema final : public Schema {
                                                  ? file_.types.Resolve(indexes)
                                                  : ChooseMessage(file_.types, indexes, payload);
     if (!type) return std::unexpected(type.error());
-    return DecodeMessage(file_.types, **type, payload, style);
+    Checked<std::string> json = DecodeMessage(file_.types, **type, payload, style);
+    const bool is_exact = style == JsonStyle::kExact || style == JsonStyle::kIsoTimes;
+    if (!json || !is_exact || (*type)->well_known == WellKnown::kNone) return json;
+    // A well-known type has no place for its name, so it is wrapped as in an Any.
+    if (*type == file_.types.top_level.all.front() && !NamesMessage(*json)) return json;
+    return Concat(R"({"@type":")", (*type)->name, R"(","value":)", *json, "}");
   }
 
   Checked<Encoded> Encode(std::string_view json, std::string_view message) const override {
     Checked<const MessageType*> type = FindOwnMessage(message);
-    const bool may_be_named = type && (*type)->well_known == WellKnown::kNone;
+    const bool may_be_named =
+        type && ((*type)->well_known == WellKnown::kNone || NamesMessage(json));
     if (const std::string name = may_be_named ? MessageNamedIn(file_.types, json) : "";
         !name.empty()) {
       const MessageType* chosen = *std::exchange(type, FindOwnMessage(name));
@@ -123,6 +130,10 @@ class ProtobufSchema final : public Schema {
   std::span<const Reference> references() const { return references_; }
 
  private:
+  bool NamesMessage(std::string_view json) const {
+    return file_.types.FindMessage(MessageNamedIn(file_.types, json)) != nullptr;
+  }
+
   // With or without its package.
   Checked<const MessageType*> FindOwnMessage(std::string_view name) const {
     const TypeTable& types = file_.types;

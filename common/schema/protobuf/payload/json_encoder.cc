@@ -144,7 +144,7 @@ class JsonEncoder {
  public:
   JsonEncoder(const TypeTable& table, std::string_view json) : table_(table), reader_(json) {}
 
-  Checked<std::string> Encode(const MessageType& type);
+  Checked<std::string> Encode(const MessageType& type, bool is_wrapped);
   std::string TypeName() {
     return reader_.Next() == Token::kObject ? PeekMember("@type").value_or("") : "";
   }
@@ -181,9 +181,11 @@ class JsonEncoder {
   bool has_raw_bytes_ = false;
 };
 
-Checked<std::string> JsonEncoder::Encode(const MessageType& type) {
+Checked<std::string> JsonEncoder::Encode(const MessageType& type, bool is_wrapped) {
   std::string payload;
-  if (ReadMessage(type, reader_.Next(), 0, payload)) {
+  const Token token = reader_.Next();
+  if (is_wrapped ? ReadAnyValue("value", &type, 0, payload)
+                 : ReadMessage(type, token, 0, payload)) {
     const Checked<void> valid = has_raw_bytes_ ? ValidateMessage(type, payload) : Checked<void>();
     if (!valid) return std::unexpected(valid.error());
     return payload;
@@ -455,7 +457,9 @@ Checked<std::string> EncodeMessage(const TypeTable& table, const MessageType& ty
                                    std::string_view json) {
   json = pattern::WithoutByteOrderMark(json);
   if (auto valid = CheckJsonSyntax(json); !valid) return std::unexpected(valid.error());
-  return JsonEncoder(table, json).Encode(type);
+  const bool is_wrapped =
+      type.well_known != WellKnown::kNone && MessageNamedIn(table, json) == type.name;
+  return JsonEncoder(table, json).Encode(type, is_wrapped);
 }
 
 }  // namespace weir::schema::protobuf
