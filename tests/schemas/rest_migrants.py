@@ -68,12 +68,13 @@ class Migrants(unittest.TestCase):
         recent = "topics/odd[^}]*last ten minutes"
         eventually(lambda: self.assertRegex(str(self.cluster.weir("cluster", "health")), recent))
 
-    def test_a_class_of_another_dialect_is_reported_and_blames_no_record(self):
+    def test_a_pattern_of_another_dialect_is_reported_and_blames_no_record(self):
         patterns = {"posix": "^[[:alpha:]]+$", "java": "^[a-z&&[^x]]+$"}
         patterns["pairs"] = r"[\uD800-\uDBFF][\uDC00-\uDFFF]"
+        patterns |= {"bracket": "^[^]x]+$", "count": "^[a-c]{,3}$"}
         for topic, pattern in patterns.items():
             entry = self.post(f"{topic}-value", body({"pattern": pattern}, schemaType="JSON"))
-            self.assertIn("class", entry["warning"])
+            self.assertIn("does not support", entry["warning"])
             self.create(topic)
             self.assertIn('\n"abc"', self.send(topic, entry["id"], b'"abc"'))
 

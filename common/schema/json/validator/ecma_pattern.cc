@@ -124,6 +124,7 @@ class PatternTranslator {
     const size_t end = rest_.find_first_not_of("0123456789,", 1);
     if (end == std::string_view::npos || rest_[end] != '}') return false;
     const std::string_view counts = rest_.substr(1, end - 1);
+    if (counts.size() > 1 && counts.front() == ',') result_.obstacle = "a count without a minimum";
     if (counts.empty() || counts.front() == ',' || std::ranges::count(counts, ',') > 1) {
       return false;
     }
@@ -139,6 +140,9 @@ class PatternTranslator {
   }
 
   void TranslateClass() {
+    const std::string_view members = rest_.substr(rest_.starts_with('^') ? 1 : 0);
+    if (members.starts_with(']') && members.find(']', 1) < members.find('['))
+      result_.obstacle = "an unescaped ] in a class";
     if (rest_.starts_with("\\uDC00") || rest_.starts_with("\\udc00"))
       result_.obstacle = "a class of UTF-16 surrogates";
     if (Take("]")) return Emit(R"([^\x00-\x{10FFFF}])");
