@@ -70,6 +70,7 @@ struct SchemaSearch {
     if (!all) co_return false;
     TailIds tail;
     for (const auto& [id, bounds] : *all) co_await ReadTail(id, bounds, &tail);
+    std::string doubted;
     for (const auto& [part, id] : tail.ids) {
       admin::v1::GetSchemaRequest request;
       request.set_strict_context(true);
@@ -80,10 +81,7 @@ struct SchemaSearch {
       const auto found = co_await RegistrationTimeOf(core, mirror.name, request);
       const std::string text = guid != nullptr ? request.guid() : std::to_string(request.id());
       if (!found && found.error().code == ErrorCode::kInvalidRequest) {
-        account.LeftOut("schema", text,
-                        "records of " + name +
-                            " carry this id, which may stand for another schema than the one that "
-                            "is found here; check how weir consume shows them");
+        doubted += (doubted.empty() ? "" : " ") + text;
         continue;
       }
       tail.is_whole &= found.has_value();
@@ -95,6 +93,12 @@ struct SchemaSearch {
       account.LeftOut("schema", text,
                       "records of " + name +
                           " carry this id, and cannot be decoded until its schema is imported");
+    }
+    if (!doubted.empty()) {
+      account.LeftOut("schema", doubted,
+                      "records of " + name +
+                          " carry these ids, and each may stand for another schema than the one "
+                          "here; check how weir consume shows them");
     }
     co_return tail.is_whole;
   }
