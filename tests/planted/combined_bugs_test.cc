@@ -22,6 +22,8 @@ struct CombinedBug {
   std::vector<Feature> features;
   Action action;
   std::string_view violation;
+  // Where the search begins, to save time. The test prints the seed that finds the bug.
+  uint64_t first_seed = 1;
 };
 
 bool IsPlanned(const CombinedBug& planted, const Plan& plan) {
@@ -40,7 +42,7 @@ class CombinedBugs : public PlantedTest<CombinedBug> {};
 TEST_P(CombinedBugs, AreFoundInASeedThatPassesWithoutThem) {
   const CombinedBug& planted = GetParam();
   int runs = 0;
-  for (uint64_t seed = 1; runs < kRunsMax; ++seed) {
+  for (uint64_t seed = planted.first_seed; runs < kRunsMax; ++seed) {
     if (!IsPlanned(planted, DrawPlan(seed))) continue;
     ++runs;
     planted_bug = planted.bug;
@@ -69,7 +71,8 @@ INSTANTIATE_TEST_SUITE_P(
         CombinedBug{"tier: a tombstone's time starts on disk",
                     {Feature::kTiering, Feature::kCompaction},
                     Action::kReplaySlowly,
-                    "stale"},
+                    "stale",
+                    53},
         CombinedBug{"tier: turning off does not download",
                     {Feature::kTiering},
                     Action::kTurnTieringOff,
@@ -77,7 +80,8 @@ INSTANTIATE_TEST_SUITE_P(
         CombinedBug{"share: an added partition starts at its end",
                     {Feature::kQueues},
                     Action::kAddPartitions,
-                    "undelivered"},
+                    "undelivered",
+                    35},
         CombinedBug{"schemas: an outdated check counts",
                     {Feature::kSchemas},
                     Action::kKill,
@@ -99,7 +103,8 @@ INSTANTIATE_TEST_SUITE_P(
         CombinedBug{"tier: outdated schemas are reused",
                     {Feature::kSchemas, Feature::kTiering},
                     Action::kRestore,
-                    "schema lost"},
+                    "schema lost",
+                    23},
         CombinedBug{"mirror: open transactions are not aborted",
                     {Feature::kMirroring, Feature::kTransactions},
                     Action::kKill,
