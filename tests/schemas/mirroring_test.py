@@ -137,7 +137,9 @@ class Mirroring(unittest.TestCase):
         old.register("orders-value", '"long"')
         new.register("own", '"int"')
         new.call("DELETE /subjects/own")
-        self.assertIn("misread", target.run("sh", "-c", "weir schema delete own --permanent -y 2>&1"))
+        self.assertIn(
+            "misread", target.run("sh", "-c", "weir schema delete own --permanent -y 2>&1")
+        )
         line = f"weir mirror create dr --source {node['kafka']} --sync-interval 200ms"
         line += f" --source-registry {node['schema_registry']} 2>&1"
         self.assertIn("schema ids up to 1", target.run("sh", "-c", line))

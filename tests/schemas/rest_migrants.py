@@ -80,7 +80,7 @@ class Migrants(unittest.TestCase):
 
     def test_a_wrapper_keeps_its_unknown_fields(self):
         text = 'import "google/protobuf/wrappers.proto"; '
-        text += 'message M { google.protobuf.BoolValue b = 1; }'
+        text += "message M { google.protobuf.BoolValue b = 1; }"
         number = self.post("wrapped-value", proto(text))["id"]
         self.create("wrapped")
         self.send("wrapped", number, b"\0\x0a\4\x08\1\x10\7")
