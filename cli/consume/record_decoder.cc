@@ -2,6 +2,7 @@
 #include "cli/consume/record_decoder.h"
 
 #include <utility>
+
 #include "common/base/concat.h"
 
 namespace weir::cli {

@@ -2,10 +2,10 @@
 #include "storage/features/schemas/core/queries.h"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <variant>
 
-#include <functional>
 #include "common/base/concat.h"
 #include "storage/features/schemas/core/subject.h"
 

@@ -6,10 +6,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
-#include <optional>
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "storage/features/schemas/validation/core/batch_check.h"
