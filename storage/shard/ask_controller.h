@@ -16,12 +16,13 @@ namespace weir::storage {
 
 template <class Response>
 Answer<Response> ControllerResponseOf(const host::CallStatus& status, const Pieces& bytes) {
-  if (status.code == host::StatusCode::kUnimplemented) {
+  const std::string reason = edge::ReasonOf(status).reason;
+  if (status.code == host::StatusCode::kUnimplemented && reason.empty()) {
     return Refuse(ErrorCode::kUnsupportedVersion,
                   "the active controller runs a version without this feature; upgrade all "
                   "processes, then run weir cluster upgrade");
   }
-  if (edge::ReasonOf(status).reason == "NOT_ACTIVE_CONTROLLER") {
+  if (reason == "NOT_ACTIVE_CONTROLLER") {
     return Refuse(ErrorCode::kNotController, status.message);
   }
   if (!status.ok()) return std::unexpected(edge::ToRefusal(status));
