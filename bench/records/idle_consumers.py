@@ -19,7 +19,6 @@ import multiprocessing
 import pathlib
 import resource
 import selectors
-import socket
 import statistics
 import struct
 import tempfile
@@ -28,19 +27,11 @@ from collections.abc import Iterator
 from multiprocessing.sharedctypes import RawValue
 
 import clusters
+from kafka_frames import connect, read_response, request, string
 
 TOPIC = "idle"
 FETCH, METADATA = 1, 3
 PROBE_INTERVAL_SECONDS = 0.01
-
-
-def string(text: str) -> bytes:
-    return struct.pack(">h", len(text)) + text.encode()
-
-
-def request(api_key: int, version: int, body: bytes) -> bytes:
-    frame = struct.pack(">hhi", api_key, version, 0) + string("bench") + body
-    return struct.pack(">i", len(frame)) + frame
 
 
 def fetch_request(partitions: int) -> bytes:
@@ -48,21 +39,6 @@ def fetch_request(partitions: int) -> bytes:
     body += struct.pack(">i", 1) + string(TOPIC) + struct.pack(">i", partitions)
     body += b"".join(struct.pack(">iiqqi", each, -1, 0, -1, 1 << 20) for each in range(partitions))
     return request(FETCH, 11, body + struct.pack(">i", 0) + string(""))
-
-
-def connect(endpoint: str) -> socket.socket:
-    host, port = endpoint.rsplit(":", 1)
-    connection = socket.create_connection((host, int(port)), 60)
-    connection.settimeout(None)
-    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    return connection
-
-
-def read_response(connection: socket.socket) -> bytes:
-    length = connection.recv(4, socket.MSG_WAITALL)
-    if len(length) < 4:
-        raise SystemExit("the node closed a connection")
-    return connection.recv(int.from_bytes(length, "big"), socket.MSG_WAITALL)
 
 
 def serves_all(endpoint: str, partitions: int) -> bool:

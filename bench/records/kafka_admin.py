@@ -1,31 +1,26 @@
 # SPDX-License-Identifier: Apache-2.0
 """Admin requests in Kafka's protocol. Kafka's own tools take seconds, because each starts a JVM."""
 
-import socket
 import struct
 from collections.abc import Mapping
+
+from kafka_frames import connect, read_response, request, string
 
 CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS, DESCRIBE_QUORUM = 19, 20, 37, 55
 UNKNOWN_TOPIC_OR_PARTITION, TOPIC_ALREADY_EXISTS = 3, 36
 TIMEOUT_MS = 60_000
 
 
-def _string(text: str) -> bytes:
-    return struct.pack(">h", len(text)) + text.encode()
-
-
 def _call(endpoint: str, api: int, version: int, body: bytes) -> bytes:
     """Returns what follows the correlation id."""
-    host, port = endpoint.rsplit(":", 1)
-    request = struct.pack(">hhi", api, version, 0) + _string("bench") + body
-    with socket.create_connection((host, int(port))) as broker, broker.makefile("rb") as responses:
-        broker.sendall(struct.pack(">i", len(request)) + request)
-        return responses.read(*struct.unpack(">i", responses.read(4)))[4:]
+    with connect(endpoint) as broker:
+        broker.sendall(request(api, version, body))
+        return read_response(broker)[4:]
 
 
 def _call_for_topic(endpoint: str, api: int, version: int, topic: str, rest: bytes) -> int:
     """Sends a request that begins with an array of one topic, and returns its error code."""
-    topics = struct.pack(">i", 1) + _string(topic)
+    topics = struct.pack(">i", 1) + string(topic)
     response = _call(endpoint, api, version, topics + rest)
     # The response has a throttle time, and then begins like the request.
     return int(struct.unpack_from(">h", response, 4 + len(topics))[0])
@@ -36,7 +31,7 @@ def create_topic(
 ) -> bool:
     """Whether the topic exists afterwards."""
     rest = struct.pack(">ihii", partitions, replicas, 0, len(configs))
-    rest += b"".join(_string(key) + _string(str(value)) for key, value in configs.items())
+    rest += b"".join(string(key) + string(str(value)) for key, value in configs.items())
     rest += struct.pack(">i?", TIMEOUT_MS, False)
     return _call_for_topic(endpoint, CREATE_TOPICS, 2, topic, rest) in (0, TOPIC_ALREADY_EXISTS)
 
