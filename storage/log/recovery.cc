@@ -116,7 +116,9 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   if (!folder) co_return std::unexpected(folder.error());
   folder_ = std::move(*folder);
   if (!folder_.exists) co_return std::move(found_);
-  found_.has_folder = folder_.has_metadata || !options_.topic;
+  // A process may have died before it synced the folder's name. These files come only after that.
+  found_.has_folder = (folder_.has_metadata || !options_.topic) &&
+                      (!folder_.bases.empty() || folder_.has_checkpoint_file);
   const auto& checkpoint = folder_.checkpoint;
   if (checkpoint) {
     found_.start = checkpoint->start;

@@ -108,9 +108,7 @@ host::Task<Result<void>> Cutter::ClaimLess(SegmentPointer part, Offset cut) {
   if (auto wrote = co_await recovery_point_.CutEpochs(cut); !wrote) co_return wrote;
   // Those that were removed before are gone for certain only now.
   auto dropped = co_await recovery_point_.DropSnapshots(cut + 1, Offset::Max());
-  if (dropped && recovery_point_.has_folder()) {
-    dropped = co_await SyncFolderNames(log_.host.disk, log_.folder);
-  }
+  if (dropped) dropped = co_await SyncFolderNames(log_.host.disk, log_.folder);
   co_return dropped;
 }
 

@@ -65,7 +65,6 @@ class RecoveryPoint {
   host::Task<Result<void>> DropSnapshotsBefore(Offset first);
   // The producers as a snapshot has them, and its offset: the last one up to `cut` that is whole.
   host::Task<Result<std::pair<ProducerSnapshot, Offset>>> SnapshotBefore(Offset cut);
-  bool has_folder() const { return has_folder_; }
   bool has_gaps_marker() const { return has_gaps_marker_; }
 
  private:

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a partition's first record costs, and that its directory survives.
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "storage/log/format/partition_metadata.h"
+#include "storage/log/log_fixture.h"
+
+namespace weir::log {
+namespace {
+
+const std::string kTopicIdPath = std::string(kFolder) + "/partition.metadata";
+
+TEST(FirstWrite, SyncsTheNameOfADirectoryThatAKilledProcessLeft) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    LogFixture t({}, seed);
+    t.options.topic = t.id.topic;
+    t.world.MakeFolder(kFolder, [](const Result<void>&) {});
+    t.Put(kTopicIdPath, EncodePartitionMetadata(t.id.topic));
+    t.Open();
+    ASSERT_TRUE(t.Append(BatchOf("a")));
+    t.world.RunAll();
+    ASSERT_EQ(t.log->durable(), Offset(1));
+    t.Crash();
+    t.Open();
+    EXPECT_EQ(t.Values(), std::vector<std::string>{"a"}) << "seed " << seed;
+  }
+}
+
+}  // namespace
+}  // namespace weir::log
