@@ -29,5 +29,21 @@ TEST(FirstWrite, SyncsTheNameOfADirectoryThatAKilledProcessLeft) {
   }
 }
 
+TEST(FirstWrite, LeavesTheTopicIdToTheFirstCheckpointEvenAfterACrash) {
+  LogFixture t;
+  t.options.topic = t.id.topic;
+  t.Open();
+  ASSERT_TRUE(t.Append(BatchOf("a")));
+  t.world.RunAll();
+  EXPECT_EQ(t.world.syncs, 1) << "only the segment is synced";
+  t.Crash();
+  t.Open();
+  t.world.Pass(t.options.recovery_age);
+  t.Upkeep(1);
+  t.Crash();
+  ASSERT_NE(t.world.Find(kTopicIdPath), nullptr);
+  EXPECT_EQ(DecodePartitionMetadata(*t.world.Find(kTopicIdPath)), t.id.topic);
+}
+
 }  // namespace
 }  // namespace weir::log

@@ -117,8 +117,7 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   folder_ = std::move(*folder);
   if (!folder_.exists) co_return std::move(found_);
   // A process may have died before it synced the folder's name. These files come only after that.
-  found_.has_folder = (folder_.has_metadata || !options_.topic) &&
-                      (!folder_.bases.empty() || folder_.has_checkpoint_file);
+  found_.has_folder = !folder_.bases.empty() || folder_.has_checkpoint_file;
   const auto& checkpoint = folder_.checkpoint;
   if (checkpoint) {
     found_.start = checkpoint->start;
@@ -175,7 +174,7 @@ host::Task<Result<void>> Recovery::CheckTopic() {
   if (!bytes) co_return std::unexpected(bytes.error());
   auto topic = DecodePartitionMetadata(bytes->view());
   // Its first writing may have been cut short by a crash; then it is written again.
-  if (!topic) found_.has_folder = false;
+  found_.has_topic_id = topic.has_value();
   if (!topic || *topic == *options_.topic) co_return Result<void>();
   co_return Corrupt(folder_.path + " holds records of topic " + topic->ToString() + ", not of " +
                     options_.topic->ToString());

@@ -34,6 +34,7 @@ struct Recovered {
   LeaderEpochs saved_epochs;
   std::set<Offset> snapshots;
   bool has_folder = false;
+  bool has_topic_id = false;
   bool has_gaps_marker = false;
   // The last segment's file is not what it should be: nothing may be written behind it.
   bool last_is_closed = false;

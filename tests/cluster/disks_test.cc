@@ -107,6 +107,14 @@ class Disks : public testing::TestWithParam<uint64_t> {
     return "partitions/" + id.topic.ToString() + "-" + std::to_string(id.index.value()) +
            "/partition.metadata";
   }
+  // A clean shutdown checkpoints every log, which writes its topic id.
+  void RestartAllNodes() {
+    for (const std::string& name : cluster_.node_names()) {
+      ASSERT_TRUE(cluster_.Stop({name}));
+      cluster_.Restart(name);
+      ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
+    }
+  }
   // One of which the node has records on its second disk; nothing where there is none.
   std::optional<PartitionId> WrittenOn(int node) {
     const auto files = process(node).disk(kSecond).Files();
@@ -374,6 +382,7 @@ TEST_P(Disks, WhatLiesOnOneThatStaysAwayIsMadeAnewElsewhere) {
 
 TEST_P(Disks, AReplicaThatCannotBeOpenedFailsAlone) {
   BeginWriting();
+  RestartAllNodes();
   const PartitionId lost = WrittenOn(2).value();
   Crash(2, [&](sim::Process&) { Misname(2, lost); });
   world().RunFor(seconds(3));
@@ -384,6 +393,7 @@ TEST_P(Disks, AReplicaThatCannotBeOpenedFailsAlone) {
 
 TEST_P(Disks, TheOnlyReplicaWaitsForWhoeverPutsItRight) {
   BeginWriting(1);
+  RestartAllNodes();
   int node = 1;
   while (node < 3 && !WrittenOn(node)) ++node;
   const PartitionId lost = WrittenOn(node).value();

@@ -47,6 +47,7 @@ RecoveryPoint::RecoveryPoint(LogState& log, SegmentFiles& files, Syncer& syncer,
       files_(files),
       syncer_(syncer),
       has_folder_(recovered.has_folder),
+      has_topic_id_(recovered.has_topic_id),
       has_gaps_marker_(recovered.has_gaps_marker),
       checkpoint_(recovered.checkpoint),
       checkpointed_at_(log.host.clock.Now()),
@@ -126,17 +127,19 @@ host::Task<Result<void>> RecoveryPoint::EnsureFolder() {
   if (has_folder_) co_return Result<void>();
   host::Disk& disk = log_.host.disk;
   if (auto made = co_await MakeFolder(disk, log_.folder); !made) co_return made;
-  // Many partitions may get their first records at once, and each waits for this.
-  std::vector<host::Task<Result<void>>> synced;
-  synced.push_back(SyncNameOfFolder(disk, log_.folder));
-  if (log_.options.topic) {
-    synced.push_back(WriteWholeFile(disk, log_.Path(kPartitionMetadataName),
-                                    EncodePartitionMetadata(*log_.options.topic),
-                                    Durability::kSynced));
-  }
-  auto made = co_await AllOf(std::move(synced));
-  if (made) has_folder_ = true;
-  co_return made;
+  auto synced = co_await SyncNameOfFolder(disk, log_.folder);
+  has_folder_ = synced.has_value();
+  co_return synced;
+}
+
+// The folder's name has the id too, so a partition's first record need not wait for this file.
+host::Task<Result<void>> RecoveryPoint::EnsureTopicId() {
+  if (has_topic_id_ || !log_.options.topic) co_return Result<void>();
+  auto wrote =
+      co_await WriteWholeFile(log_.host.disk, log_.Path(kPartitionMetadataName),
+                              EncodePartitionMetadata(*log_.options.topic), Durability::kSynced);
+  has_topic_id_ = wrote.has_value();
+  co_return wrote;
 }
 
 host::Task<Result<void>> RecoveryPoint::EnsureGapsMarker() {
@@ -165,6 +168,7 @@ host::Task<Result<void>> RecoveryPoint::IndexAborted(Offset end, Transactions& t
 }
 
 host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
+  if (auto wrote = co_await EnsureTopicId(); !wrote) co_return wrote;
   AddPrefix(log_, end, folds);
   if (auto indexed = co_await IndexAborted(end, folds.transactions); !indexed) co_return indexed;
   if (folds.epochs != saved_epochs_) {

@@ -51,7 +51,6 @@ class RecoveryPoint {
   // All segments as they are, and the recovery point at `end`.
   Checkpoint CheckpointOf(Offset end) const;
   host::Task<Result<void>> Write(Checkpoint checkpoint, Names names);
-  // The folder's first file says whose it is.
   host::Task<Result<void>> EnsureFolder();
   // Before offsets may be missing in a file: see offset_gaps.h.
   host::Task<Result<void>> EnsureGapsMarker();
@@ -70,6 +69,7 @@ class RecoveryPoint {
  private:
   host::Task<void> Loop();
   host::Task<Result<void>> Advance(Mark mark);
+  host::Task<Result<void>> EnsureTopicId();
   host::Task<Result<void>> WriteFolds(Offset end, Folds folds);
   host::Task<Result<void>> IndexAborted(Offset end, Transactions& transactions);
 
@@ -78,6 +78,7 @@ class RecoveryPoint {
   Syncer& syncer_;
   std::optional<Mark> mark_;
   bool has_folder_;
+  bool has_topic_id_;
   bool has_gaps_marker_;
   std::optional<Checkpoint> checkpoint_;
   Instant checkpointed_at_;

@@ -85,8 +85,7 @@ def dump(on: Stage, topic: str, decoder: str, wanted: list[str]) -> None:
     """All records of the topic are understood, and among those of this step are the `wanted`."""
     topic_id = re.findall(r"TopicId: (\S+)",
                           run(on, f"kafka-topics --describe --topic {topic}", "TopicId"))[0]
-    replicas = {each.parent.name: each.parent for each in on.cluster.dir.rglob("partition.metadata")
-                if topic_id in each.read_text()}
+    replicas = {each.name: each for each in on.cluster.dir.rglob(f"partitions/{topic_id}-*")}
     files = ",".join(str(log) for each in replicas.values() for log in each.glob("*.log"))
     told = run(on, f"kafka-dump-log --{decoder} --files {files}", "isvalid: true")
     # The progress of share groups is in records of Weir's own, which the tool skips.
