@@ -117,6 +117,7 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
   }
   auto store = Store::Make(host, std::move(folder), options, events, std::move(*recovered));
   store->Share(in.recent);
+  store->ShareTurns(in.recoveries);
   if (in.index_budget) store->ShareIndexBudget(in.index_budget);
   if (in.journal != nullptr) {
     auto joined = co_await store->Join(in);

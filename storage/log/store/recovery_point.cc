@@ -54,10 +54,16 @@ RecoveryPoint::RecoveryPoint(LogState& log, SegmentFiles& files, Syncer& syncer,
       saved_epochs_(recovered.saved_epochs),
       snapshots_(recovered.snapshots) {}
 
+bool RecoveryPoint::IsCurrent() const {
+  return (checkpoint_ ? checkpoint_->end : log_.ends.start) >= log_.ends.written;
+}
+
 bool RecoveryPoint::IsYoung() const {
-  const Offset known = checkpoint_ ? checkpoint_->end : log_.ends.start;
-  return known >= log_.ends.written ||
-         log_.host.clock.Now() - checkpointed_at_ < log_.options.recovery_age;
+  return IsCurrent() || log_.host.clock.Now() - checkpointed_at_ < log_.options.recovery_age;
+}
+
+void RecoveryPoint::RenewIfCurrent() {
+  if (IsCurrent()) checkpointed_at_ = log_.host.clock.Now();
 }
 
 void RecoveryPoint::Start() {

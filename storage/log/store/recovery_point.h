@@ -33,6 +33,8 @@ class RecoveryPoint {
   const std::optional<Checkpoint>& checkpoint() const { return checkpoint_; }
   // Scanning would begin at what is written, or near enough.
   bool IsYoung() const;
+  // A log with nothing above its recovery point does not age.
+  void RenewIfCurrent();
   bool has_mark() const { return mark_.has_value(); }
 
   void Move(Mark mark) { mark_ = std::move(mark); }
@@ -67,6 +69,7 @@ class RecoveryPoint {
   bool has_gaps_marker() const { return has_gaps_marker_; }
 
  private:
+  bool IsCurrent() const;
   host::Task<void> Loop();
   host::Task<Result<void>> Advance(Mark mark);
   host::Task<Result<void>> EnsureTopicId();

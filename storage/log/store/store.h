@@ -48,6 +48,7 @@ class Store {
 
   // Once, before anything else: what is appended stays in that room for a while.
   void Share(RecentRoom* recent) { log_.recent.Enter(recent); }
+  void ShareTurns(RecoveryTurns* turns) { upkeep_.Share(turns); }
   void ShareIndexBudget(std::shared_ptr<IndexBudget> budget) { files_.Share(std::move(budget)); }
 
   // As in Log.

@@ -2,6 +2,7 @@
 #include "storage/log/store/upkeep.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/host/sleep.h"
 
@@ -25,11 +26,35 @@ host::Task<void> Upkeep::Run(Offset limit, std::optional<WallTime> now) {
     if (kept) kept = co_await recovery_point_.CompleteFolds();
     if (!kept) deleter_.Failed(kept.error());
     busy.End();
-    if (!recovery_point_.has_mark() && !recovery_point_.IsYoung()) appender_.Mark();
+    recovery_point_.RenewIfCurrent();
+    if (IsCheckpointDue()) RequestCheckpoint();
     ForgetIdle();
     recovery_point_.Start();
   }
   keeping.End();
+}
+
+bool Upkeep::IsCheckpointDue() const {
+  return !recovery_point_.has_mark() && !recovery_point_.IsYoung();
+}
+
+// Thousands of logs can be due at once, and producers' syncs would queue behind all of theirs.
+void Upkeep::RequestCheckpoint() {
+  if (directory_turns_ == nullptr) return appender_.Mark();
+  if (std::exchange(awaits_turn_, true)) return;
+  host::Spawn<std::shared_ptr<const void>>(
+      directory_turns_->Take(), [this, owner = log_.owner](std::shared_ptr<const void> turn) {
+        if (const auto held = owner.lock()) log_.Spawn(CheckpointIn(std::move(turn)));
+      });
+}
+
+host::Task<void> Upkeep::CheckpointIn([[maybe_unused]] std::shared_ptr<const void> turn) {
+  awaits_turn_ = false;
+  // The next upkeep asks again for a log that is busy.
+  if (log_.turns.IsOver() || !log_.turns.MayArrange() || !IsCheckpointDue()) co_return;
+  appender_.Mark();
+  recovery_point_.Start();
+  co_await log_.turns.BeforeArranging();
 }
 
 host::Task<Result<void>> Upkeep::Retain(Offset limit, std::optional<WallTime> now) {

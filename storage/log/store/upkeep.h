@@ -26,11 +26,16 @@ class Upkeep {
 
   // As in Log.
   void Start(Offset limit, std::optional<WallTime> now);
+  // From now on, a checkpoint that is due only by its age waits for one of these turns.
+  void Share(RecoveryTurns* turns) { directory_turns_ = turns; }
 
  private:
   host::Task<void> Run(Offset limit, std::optional<WallTime> now);
   host::Task<Result<void>> Retain(Offset limit, std::optional<WallTime> now);
   host::Task<Result<void>> ClearDoubt();
+  bool IsCheckpointDue() const;
+  void RequestCheckpoint();
+  host::Task<void> CheckpointIn(std::shared_ptr<const void> turn);
   void ForgetIdle();
 
   LogState& log_;
@@ -39,6 +44,8 @@ class Upkeep {
   Appender& appender_;
   Deleter& deleter_;
   RetiredFiles& retired_;
+  RecoveryTurns* directory_turns_ = nullptr;
+  bool awaits_turn_ = false;
 };
 
 }  // namespace weir::log
