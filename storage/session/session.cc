@@ -39,6 +39,10 @@ constexpr Duration kLeftOutFor = std::chrono::seconds(3);
 // Until Registered tells the lease.
 constexpr Duration kDefaultLease = std::chrono::milliseconds(3000);
 constexpr int kHeartbeatsPerLease = 8;
+// A node that rejoins its ISRs causes one metadata entry for each partition. After a burst, one
+// heartbeat reports many of them.
+constexpr int kReportBurst = 32;
+constexpr Duration kReportInterval = std::chrono::milliseconds(10);
 // A node looks for another controller long before its own lease ends: the one that takes over from
 // a controller that stands still waits a moment only before it fences who has not come.
 constexpr int kSilencesPerLease = 3;
@@ -61,6 +65,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   void Close();
   void Send(const node::v1::FromNode& message);
   void SendHeartbeat();
+  void ReportProgress();
   void SendStop(bool can_wait);
   void SendFailures();
 
@@ -126,6 +131,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   bool closed_ = false;
   host::Strand::TimerId silence_timer_ = 0;
   host::Strand::TimerId heartbeat_timer_ = 0;
+  Instant next_report_at_;
   host::Strand::TimerId connect_timer_ = 0;
   host::Strand::TimerId cut_off_timer_ = 0;
   bool is_cut_off_ = false;
@@ -265,6 +271,19 @@ void Session::State::SendHeartbeat() {
   Send(message);
   SendFailures();
   ArmHeartbeat();
+}
+
+void Session::State::ReportProgress() {
+  if (!registered_) return;
+  const Instant now = host_.clock.Now();
+  if (now >= next_report_at_) {
+    next_report_at_ =
+        std::max(next_report_at_, now - kReportBurst * kReportInterval) + kReportInterval;
+    return SendHeartbeat();
+  }
+  host_.strand.Cancel(heartbeat_timer_);
+  heartbeat_timer_ =
+      host_.strand.RunAt(next_report_at_, lifetime_.Bind([this] { ReportProgress(); }));
 }
 
 void Session::State::SendFailures() {
@@ -459,7 +478,7 @@ void Session::State::Publish(Image after) {
   back_off_ = kBackOffFirst;
   quick_retries_left_ = kQuickRetries;
   events_->OnImage(before, image_);
-  if (!closed_) SendHeartbeat();
+  if (!closed_) ReportProgress();
 }
 
 void Session::State::OnEnd(uint64_t attempt, const CallStatus& status) {
@@ -537,7 +556,7 @@ Session::~Session() {
   state_->departure_.reset();
 }
 
-void Session::TellApplied() { state_->SendHeartbeat(); }
+void Session::TellApplied() { state_->ReportProgress(); }
 
 void Session::Start(std::vector<metadata::v1::Listener> listeners) {
   state_->listeners_ = std::move(listeners);
