@@ -8,8 +8,8 @@
 namespace weir::broker {
 
 void KeptReplicas::Learn(const metadata::Image& image) {
+  if (image.configs != image_.configs || image.topics != image_.topics) known_config_.reset();
   image_ = image;
-  known_config_.reset();
 }
 
 Directory* KeptReplicas::HomeOf(const PartitionId& id) const {
