@@ -9,6 +9,7 @@
 #include "common/base/planted_bug.h"
 #include "common/edge/methods.h"
 #include "controller/decide/decisions.h"
+#include "controller/service/isr_batcher.h"
 #include "controller/service/pushed.h"
 #include "controller/service/registration.h"
 #include "controller/stops/node_stops.h"
@@ -50,10 +51,14 @@ class Sessions::Session : public host::StreamEvents,
                           public std::enable_shared_from_this<Sessions::Session> {
  public:
   Session(Sessions* sessions, uint64_t number, std::shared_ptr<Stream> stream)
-      : sessions_(sessions), number_(number), stream_(std::move(stream)) {}
+      : isr_changes(sessions->host_, sessions->machine_),
+        sessions_(sessions),
+        number_(number),
+        stream_(std::move(stream)) {}
 
   void OnMessage(Bytes bytes) override;
   void OnEnd(CallStatus) override {
+    isr_changes.Discard();
     stream_.reset();
     if (sessions_) sessions_->Ended(*this);
   }
@@ -64,6 +69,7 @@ class Sessions::Session : public host::StreamEvents,
   }
   // Ends the stream; the node looks for the active controller again.
   void Finish(CallStatus status) {
+    isr_changes.Discard();
     sessions_ = nullptr;
     if (stream_) stream_->Finish(std::move(status));
   }
@@ -94,6 +100,7 @@ class Sessions::Session : public host::StreamEvents,
   // It may when all active nodes have applied this.
   std::optional<LogIndex> stop_after;
   bool may_stop_sent = false;
+  IsrBatcher isr_changes;
 
  private:
   Sessions* sessions_;
@@ -117,6 +124,8 @@ void Sessions::Session::OnMessage(Bytes bytes) {
   }
   if (!admitted) return Refuse({ErrorCode::kInvalidRequest, "a session begins with Register"});
   sessions_->NoteAlive(*this);
+  // A node's requests are decided in the order in which it sent them.
+  if (!message.has_heartbeat() && !message.has_change_isr()) isr_changes.Flush();
   if (message.has_heartbeat()) sessions_->Heard(*this, message.heartbeat());
   if (message.has_change_isr()) sessions_->ChangeIsr(self, message.change_isr());
   if (message.has_allocate_producer_ids()) sessions_->AllocateProducerIds(*this);
@@ -438,10 +447,9 @@ void Sessions::ChangeIsr(const std::shared_ptr<Session>& session,
   refused->set_topic_id(change.topic_id());
   refused->set_partition(change.partition());
   refused->set_partition_epoch(change.partition_epoch());
-  Ask(command, [session, message](MetadataDriver::Told told) mutable {
-    if (told.answer) return;
-    message.mutable_isr_refused()->set_error_code(static_cast<int32_t>(told.answer.error().code));
-    message.mutable_isr_refused()->set_message(told.answer.error().message);
+  session->isr_changes.Add(std::move(command), [session, message](const Refusal& refusal) mutable {
+    message.mutable_isr_refused()->set_error_code(static_cast<int32_t>(refusal.code));
+    message.mutable_isr_refused()->set_message(refusal.message);
     session->Send(message);
   });
 }

@@ -154,6 +154,74 @@ class NodeSessions : public testing::Test {
                           [this](Task0 task) { host_.strand.Post(std::move(task)); }};
 };
 
+class ManyIsrChanges : public NodeSessions {
+ protected:
+  ManyIsrChanges() {
+    decide::CreateTopic command{.name = "wide"};
+    command.partition_count = 200;
+    command.replication_factor = 2;
+    command.new_id = TopicId(Uuid::FromRandom(1, 1));
+    machine_.Submit(command, {}, [](const MetadataDriver::Told&) {});
+    Settle();
+    for (const auto& [id, partition] : image().partitions) {
+      if (partition.leader != NodeId(1)) continue;
+      node::v1::ChangeIsr& change = *shrinks_.emplace_back().mutable_change_isr();
+      change.set_topic_id(id.topic.ToBytes());
+      change.set_partition(id.index.value());
+      change.set_leader_epoch(partition.leader_epoch.value());
+      change.set_partition_epoch(partition.partition_epoch.value());
+      change.add_isr()->set_node_id(1);
+      change.mutable_isr(0)->set_node_epoch(image().nodes.Find(NodeId(1))->epoch.value());
+    }
+  }
+
+  void SendAll() const {
+    for (const auto& shrink : shrinks_) leader_.Send(shrink);
+  }
+  int64_t Shrunk() const {
+    return std::ranges::count_if(machine_.tip().partitions,
+                                 [](const auto& each) { return each.second.isr.size() == 1; });
+  }
+
+  NodeEnd leader_ = Join(1);
+  NodeEnd follower_ = Join(2);
+  std::vector<node::v1::FromNode> shrinks_;
+};
+
+TEST_F(ManyIsrChanges, ShareAnEntryAndAreRefusedOneByOne) {
+  node::v1::ChangeIsr& stale = *shrinks_.at(50).mutable_change_isr();
+  stale.set_partition_epoch(stale.partition_epoch() - 1);
+  const LogIndex before = image().index;
+  SendAll();
+  Pass(milliseconds(50));
+  EXPECT_EQ(Shrunk(), std::ssize(shrinks_) - 1);
+  EXPECT_LE(image().index, before + 5);
+  std::vector<int32_t> refused;
+  for (const Pieces& pieces : leader_.wire->sent) {
+    FromController message;
+    ASSERT_TRUE(edge::Decode(weir::Join(pieces), &message));
+    if (message.has_isr_refused()) refused.push_back(message.isr_refused().partition());
+  }
+  EXPECT_EQ(refused, std::vector{stale.partition()});
+}
+
+TEST_F(ManyIsrChanges, AreDecidedBeforeTheNodesNextRequest) {
+  SendAll();
+  node::v1::FromNode next;
+  next.mutable_allocate_producer_ids();
+  leader_.Send(next);
+  EXPECT_EQ(Shrunk(), std::ssize(shrinks_));
+}
+
+TEST_F(ManyIsrChanges, AreNotDecidedOnceANewerSessionIsOpen) {
+  SendAll();
+  const NodeEnd newer = Open(1);
+  const int64_t decided = Shrunk();
+  ASSERT_LT(decided, std::ssize(shrinks_));
+  Pass(milliseconds(50));
+  EXPECT_EQ(Shrunk(), decided);
+}
+
 TEST_F(NodeSessions, TellWhatMostClocksShow) {
   constexpr int64_t kTenDaysMs = 864'000'000;
   std::vector<NodeEnd> nodes = {Join(1), Join(2), Join(3)};
