@@ -48,6 +48,7 @@ void LogFile::Append(AlignedBuffer& buffer, size_t size) {
   }
   PCHECK(pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(end_)) == std::ssize(bytes));
   end_ += bytes.size();
+  if (policy_.wrap_bytes > 0 && end_ >= policy_.wrap_bytes) end_ = 0;
   if (policy_.syncs) PCHECK(fdatasync(fd_) == 0);
 }
 

@@ -24,6 +24,8 @@ namespace weir::bench {
 struct WritePolicy {
   bool is_direct = false;
   bool syncs = false;
+  // A file of this size is overwritten from its start, and can no longer be read. 0: never.
+  size_t wrap_bytes = 0;
 };
 
 // Aligned for O_DIRECT, and backed by huge pages where the kernel allows it.
@@ -45,6 +47,7 @@ class LogFile {
   LogFile(const LogFile&) = delete;
   LogFile& operator=(const LogFile&) = delete;
 
+  int descriptor() const { return fd_; }
   // Where the next Append writes.
   size_t end() const { return end_; }
   // The first `size` bytes of `buffer`. A direct write is padded to whole blocks.

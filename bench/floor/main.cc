@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The floor of the benchmarks: a plain program that moves the same bytes as a broker, for the lean
-// client only. It receives, checksums, decompresses, forwards and writes batches, or reads,
-// checksums and sends them. It validates no record and recovers from nothing. It prints its
+// client only. It receives, checksums, decompresses, forwards and writes batches, or sends
+// them. It validates no record and recovers from nothing. It prints its
 // addresses, and runs until it is killed.
 #include <gflags/gflags.h>
 #include <glog/logging.h>
@@ -18,6 +18,7 @@ DEFINE_uint32(nodes, 1, "Listeners on loopback. A leader forwards each batch to 
 DEFINE_int32(partitions, 1, "The number of partitions of every topic.");
 DEFINE_bool(direct, false, "Bypass the page cache with O_DIRECT.");
 DEFINE_bool(sync, false, "Sync every write before its response.");
+DEFINE_uint64(wrap_bytes, 0, "For a long load that nobody reads: reuse each file at this size.");
 DEFINE_string(tls_cert, "", "Serve TLS with this certificate, on one node only. Empty: no TLS.");
 DEFINE_string(tls_key, "", "The key of that certificate.");
 
@@ -31,9 +32,10 @@ void AcceptForever(Socket& listener, const FloorConfig& config, BatchIndex& inde
 void RunFloor() {
   CHECK(!FLAGS_data.empty()) << "--data is needed";
   CHECK(FLAGS_nodes > 0 && FLAGS_partitions > 0) << "--nodes and --partitions must be at least 1";
-  FloorConfig config{.directory = FLAGS_data,
-                     .partitions = FLAGS_partitions,
-                     .policy = {.is_direct = FLAGS_direct, .syncs = FLAGS_sync}};
+  FloorConfig config{
+      .directory = FLAGS_data,
+      .partitions = FLAGS_partitions,
+      .policy = {.is_direct = FLAGS_direct, .syncs = FLAGS_sync, .wrap_bytes = FLAGS_wrap_bytes}};
   if (!FLAGS_tls_cert.empty()) {
     CHECK_EQ(FLAGS_nodes, 1u) << "--tls_cert needs --nodes=1";
     config.tls = {FLAGS_tls_cert, FLAGS_tls_key};

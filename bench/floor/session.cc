@@ -113,9 +113,11 @@ class Session {
     const int16_t error = request.offset > found.end_offset ? kOffsetOutOfRange : int16_t{0};
     socket_.Send(EncodeFetchResponse(request, error, found.end_offset, bytes), bytes > 0);
     for (const BatchIndex::Entry& entry : found.batches) {
-      const std::string_view batch = entry.file->Read(entry.position, entry.size, buffer_);
-      VerifyChecksum(batch);
-      socket_.Send(batch);
+      if (config_.policy.is_direct || config_.tls) {
+        socket_.Send(entry.file->Read(entry.position, entry.size, buffer_));
+      } else {
+        socket_.SendFile(entry.file->descriptor(), entry.position, entry.size);
+      }
     }
   }
 

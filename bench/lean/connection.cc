@@ -38,7 +38,7 @@ void Connection::SendProduce(int32_t partition, const PrebuiltBatch& batch) {
                               .batch = batch.bytes()}),
                /*has_more=*/true);
   if (socket_.has_tls()) return socket_.Send(batch.bytes());
-  socket_.SendFile(batch.file(), batch.bytes().size());
+  socket_.SendFile(batch.file(), 0, batch.bytes().size());
 }
 
 ProduceResult Connection::ReceiveProduce() {

@@ -78,9 +78,10 @@ void Socket::Send(std::string_view bytes, bool has_more) {
   }
 }
 
-void Socket::SendFile(int file, size_t size) {
-  for (off_t position = 0; static_cast<size_t>(position) < size;) {
-    PCHECK(sendfile(fd_, file, &position, size - static_cast<size_t>(position)) > 0);
+void Socket::SendFile(int file, size_t from, size_t size) {
+  const auto end = static_cast<off_t>(from + size);
+  for (auto position = static_cast<off_t>(from); position < end;) {
+    PCHECK(sendfile(fd_, file, &position, static_cast<size_t>(end - position)) > 0);
   }
 }
 

@@ -50,8 +50,8 @@ class Socket {
 
   // With `has_more`, the kernel waits for the next bytes before it sends a short packet.
   void Send(std::string_view bytes, bool has_more = false);
-  // The first `size` bytes of a file, without copying them. Not with TLS.
-  void SendFile(int file, size_t size);
+  // A range of a file, without copying them. Not with TLS.
+  void SendFile(int file, size_t from, size_t size);
 
   bool WaitUntilReadable(std::chrono::nanoseconds timeout);
   // The size of the next frame, or nothing if the peer has closed the connection.

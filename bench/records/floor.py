@@ -13,11 +13,14 @@ import clusters
 class Variant:
     is_direct: bool
     syncs: bool = False
+    # It stands in for retention.
+    wrap_bytes: int = 0
 
 
 BUFFERED = (Variant(is_direct=False),)
 UNSYNCED = (Variant(is_direct=False), Variant(is_direct=True))
 FLUSHED = (Variant(is_direct=False, syncs=True), Variant(is_direct=True, syncs=True))
+FLUSHED_FOR_LONG = tuple(dataclasses.replace(each, wrap_bytes=256 << 20) for each in FLUSHED)
 
 
 class Floor(clusters.Brokers):
@@ -41,6 +44,7 @@ class Floor(clusters.Brokers):
             f"--partitions={self.partitions}",
             f"--direct={variant.is_direct}",
             f"--sync={variant.syncs}",
+            f"--wrap_bytes={variant.wrap_bytes}",
             *flags,
         ]
         self.child = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)

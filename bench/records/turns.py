@@ -19,7 +19,6 @@ from rows import Row
 
 STEADY_ROUNDS = 3
 STEADY_TOLERANCE = 0.1
-FLOOR_SECONDS_MAX = 2
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -97,18 +96,14 @@ class Turns:
                 try:
                     on = rounds_on(program, self.options)
                     on.client = "lean"
-                    on.seconds = min(on.seconds, FLOOR_SECONDS_MAX)
                     self.result.floors.append((variant, self._floor_figures(on)))
                 finally:
                     program.stop()
             os.sync()
 
     def _floor_figures(self, on: Rounds) -> Figures:
-        """Where an aim depends on the floor, that gets as many rounds as Weir, and as long."""
-        if all(aim.relative_to != "floor" for aim in self.result.aims) or self.row.is_run_once:
-            return self.row.one_round(on)
-        on.seconds = self.options.seconds
-        taken = [self.row.one_round(on) for _ in range(self.options.rounds)]
+        count = 1 if self.row.is_run_once else self.options.rounds
+        taken = [self.row.one_round(on) for _ in range(count)]
         return {name: statistics.median(each[name] for each in taken) for name in taken[0]}
 
     @contextlib.contextmanager
@@ -128,11 +123,11 @@ class Turns:
             on.grow_journals()
         if self.options.warm_up == 0:
             return
-        if on.is_weir:
+        if not on.is_weir:
+            on.warm_up(self.options.warm_up * self.row.nodes)
+        elif not self.row.is_run_once:
             # The first use of a page of memory is slow in a virtual machine.
             self.row.one_round(on)
-        else:
-            on.warm_up(self.options.warm_up * self.row.nodes)
 
     def _one_round(self, peer: str, on: Rounds) -> Figures:
         """A round that fails is reported, and repeated once."""
@@ -148,7 +143,7 @@ class Turns:
             count = math.ceil(count / 3)
         taken = [self._one_round(peer, on) for _ in range(count)]
         figure = self.row.steady_figure
-        if on.is_weir or figure is None:
+        if on.is_weir or figure is None or self.row.is_run_once:
             return taken, 0
         while True:
             candidates = taken[: self.options.extra_rounds + STEADY_ROUNDS]
