@@ -13,7 +13,12 @@ from typing import Any
 import floor
 from rounds import CLIENT_CPU_PER_GB, SUSTAINED, THROUGHPUT, Figures
 
-CLIENT_NAMES = {"lean": "lean client", "kafka": "librdkafka", "weir": "Weir's client"}
+CLIENT_NAMES = {
+    "lean": "lean client",
+    "kafka": "librdkafka",
+    "weir": "Weir's client",
+    "java": "Java",
+}
 
 
 @dataclasses.dataclass(frozen=True)

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 import everyday
 import floor
+import long_rounds
 import rounds
 from everyday import CPU_PER_RECORD, P50, P99, Traffic
 from report import Aim
@@ -23,9 +24,11 @@ class Row:
     has_lean_client: bool = False
     floors: tuple[floor.Variant, ...] = ()
     aims: tuple[Aim, ...] = ()
+    # With a lean client: the least that librdkafka should reach, as a multiple of Kafka's rate.
+    librdkafka_ratio_min: float = 1
     # Other rows continue with the clusters of the row before, whose JVMs are warm.
     needs_fresh_clusters: bool = False
-    # A second round would find what the first has left.
+    # A second round would find what the first has left, or one round is long enough.
     is_run_once: bool = False
     needs_kafka_client: bool = False
     is_weir_only: bool = False
@@ -40,7 +43,7 @@ class Row:
         if client == "weir":
             return ()
         return (
-            (Aim(THROUGHPUT, at_least=1),)
+            (Aim(THROUGHPUT, at_least=self.librdkafka_ratio_min),)
             if self.has_lean_client and client != "lean"
             else self.aims
         )
@@ -107,6 +110,18 @@ def failover(name: str, with_controller: bool, ratio_max: float) -> Row:
     )
 
 
+def perf_test(record_bytes: int, records: int) -> Row:
+    return Row(
+        f"kafka-producer-perf-test, three nodes, {record_bytes:,} bytes",
+        3,
+        lambda on: long_rounds.producer_perf_test(on, record_bytes, records),
+        steady_figure=long_rounds.RECORD_RATE,
+        aims=(Aim(long_rounds.RECORD_RATE, at_least=1),),
+        fixed_client="java",
+    )
+
+
+REPLAY_AIMS = (Aim(THROUGHPUT, at_least=1), Aim(CPU_PER_GB, at_most=1))
 SINGLE_RECORDS = Traffic(2000, partitions=6, linger_ms=0)
 
 # Memory is measured before the warm-up fills the heap. Kills come last: they leave a cold JVM.
@@ -130,7 +145,7 @@ ROWS = [
         1,
         lambda on: on.fill(1, 1),
         floor.UNSYNCED,
-        Aim(THROUGHPUT, at_least=1),
+        Aim(THROUGHPUT, at_least=1.1),
         Aim(CPU_PER_GB, at_most=0.4),
     ),
     throughput(
@@ -138,6 +153,7 @@ ROWS = [
         1,
         lambda on: on.fill(1, 1, record_bytes=100),
         floor.UNSYNCED,
+        Aim(THROUGHPUT, at_least=1.1),
     ),
     throughput(
         "one node, 1 KB of JSON in zstd batches, cache",
@@ -151,7 +167,7 @@ ROWS = [
         1,
         Rounds.read,
         floor.UNSYNCED,
-        Aim(THROUGHPUT, at_least=0.9, relative_to="floor"),
+        *REPLAY_AIMS,
     ),
     Row(
         "first replay of recent records, one node",
@@ -159,7 +175,7 @@ ROWS = [
         Rounds.replay_recent,
         steady_figure=THROUGHPUT,
         floors=floor.BUFFERED,
-        aims=(Aim(THROUGHPUT, at_least=0.9, relative_to="floor"),),
+        aims=REPLAY_AIMS,
         fixed_client="lean",
     ),
     throughput(
@@ -195,6 +211,19 @@ ROWS = [
         floor.FLUSHED,
         Aim(rounds.WRITE_AMPLIFICATION, at_most=1.2, relative_to=None),
     ),
+    Row(
+        "sustained for a minute, three nodes, Weir flushing, Kafka not",
+        3,
+        long_rounds.sustained,
+        steady_figure=THROUGHPUT,
+        has_lean_client=True,
+        floors=floor.FLUSHED_FOR_LONG,
+        aims=(Aim(THROUGHPUT, at_least=0.95, relative_to="floor"),),
+        librdkafka_ratio_min=1.5,
+        is_run_once=True,
+    ),
+    perf_test(1024, 500_000),
+    perf_test(100, 3_000_000),
     latency(
         "latency at 2,000/s, three nodes, cache",
         lambda on: on.pace(6),
@@ -220,13 +249,17 @@ ROWS = [
         Aim(CPU_PER_RECORD, at_most=0.25),
         Aim(P50, at_most=0.06),
         Aim(P99, at_most=0.06),
+        Aim(CPU_PER_RECORD, at_most=1.2, relative_to="floor"),
     ),
     Row(
         "sweep: three nodes, 100 partitions, a consumer group",
         3,
         everyday.sweep,
         floors=floor.FLUSHED[1:],
-        aims=(Aim(everyday.HIGHEST_RATE, at_least=4),),
+        aims=(
+            Aim(everyday.HIGHEST_RATE, at_least=4),
+            Aim(everyday.HIGHEST_RATE, at_least=0.85, relative_to="floor"),
+        ),
         is_run_once=True,
         needs_kafka_client=True,
     ),
