@@ -8,6 +8,8 @@
 #include <iterator>
 #include <sstream>
 
+#include "client/driver/admin.h"
+#include "common/base/concat.h"
 #include "controller/controller.h"
 #include "tests/checker/liveness.h"
 #include "tests/cluster/security_admin.h"
@@ -45,6 +47,25 @@ security::Settings SecurityNamed(const std::string& name) {
   CHECK_EQ(name, "certificates") << "a cluster's security is sasl or certificates";
   settings.protocols["kafka"] = security::Protocol::kSsl;
   return settings;
+}
+
+// A partition waits two minutes for its last leader's directory, which may only be unmounted. The
+// operator who has replaced that disk knows better, and ends the wait as health advises.
+void GiveUpReplacedDisks(cluster::Cluster& cluster) {
+  if (cluster.active() == nullptr) return;
+  const metadata::Image& image = cluster.active()->machine().committed();
+  for (const auto& [id, partition] : image.partitions) {
+    if (!partition.awaits_last_leader || partition.leader != kNoNode) continue;
+    const metadata::Replica* last = partition.ReplicaOn(partition.last_known_leader);
+    const metadata::Node* node = image.nodes.Find(partition.last_known_leader);
+    if (!last || !node || std::ranges::count(node->directories, last->directory) > 0) continue;
+    admin::v1::ElectLeadersRequest request;
+    request.add_names(
+        Concat("topics/", image.topics.Find(id.topic)->name, "/partitions/", id.index));
+    request.set_election(admin::v1::ElectLeadersRequest::ELECTION_UNCLEAN);
+    cluster.admin().Call<admin::v1::ElectLeadersResponse>("Partitions/ElectLeaders", request,
+                                                          [](const auto&) {});
+  }
 }
 
 }  // namespace
@@ -538,6 +559,7 @@ void Scenario::Heal(Duration within) {
   }
   Words all{"restart", "all"};
   Restart(all);
+  if (swarm_) cluster_->world().After(within / 2, [this] { GiveUpReplacedDisks(*cluster_); });
   Wrong(Checker::kProgress,
         checker::RecoverWithin(*cluster_, within, histories_, judged_elsewhere_));
   if (swarm_ && !cluster_->world().RunUntil([this] { return swarm_->idle(); }, within)) {
