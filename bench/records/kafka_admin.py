@@ -4,24 +4,17 @@
 import struct
 from collections.abc import Mapping
 
-from kafka_frames import connect, read_response, request, string
+from kafka_frames import call, string
 
 CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS, DESCRIBE_QUORUM = 19, 20, 37, 55
 UNKNOWN_TOPIC_OR_PARTITION, TOPIC_ALREADY_EXISTS = 3, 36
 TIMEOUT_MS = 60_000
 
 
-def _call(endpoint: str, api: int, version: int, body: bytes) -> bytes:
-    """Returns what follows the correlation id."""
-    with connect(endpoint) as broker:
-        broker.sendall(request(api, version, body))
-        return read_response(broker)[4:]
-
-
 def _call_for_topic(endpoint: str, api: int, version: int, topic: str, rest: bytes) -> int:
     """Sends a request that begins with an array of one topic, and returns its error code."""
     topics = struct.pack(">i", 1) + string(topic)
-    response = _call(endpoint, api, version, topics + rest)
+    response = call(endpoint, api, version, topics + rest)
     # The response has a throttle time, and then begins like the request.
     return int(struct.unpack_from(">h", response, 4 + len(topics))[0])
 
@@ -52,7 +45,7 @@ def active_controller(endpoint: str) -> int:
     name = b"__cluster_metadata"
     # A flexible version: lengths are one more than the count, and zeros end the structures.
     partition = bytes([2, len(name) + 1]) + name + bytes([2]) + struct.pack(">i", 0)
-    response = _call(endpoint, DESCRIBE_QUORUM, 0, b"\0" + partition + b"\0\0\0")
+    response = call(endpoint, DESCRIBE_QUORUM, 0, b"\0" + partition + b"\0\0\0")
     if not response.startswith(b"\0\0\0" + partition + b"\0\0"):
         raise SystemExit(f"DescribeQuorum at {endpoint} failed: {response!r}")
     return int(struct.unpack_from(">i", response, 5 + len(partition))[0])

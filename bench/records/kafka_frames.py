@@ -27,3 +27,10 @@ def read_response(connection: socket.socket) -> bytes:
     if len(length) < 4:
         raise ConnectionError("the node closed a connection")
     return connection.recv(int.from_bytes(length, "big"), socket.MSG_WAITALL)
+
+
+def call(endpoint: str, api: int, version: int, body: bytes) -> bytes:
+    """Returns what follows the correlation id."""
+    with connect(endpoint) as broker:
+        broker.sendall(request(api, version, body))
+        return read_response(broker)[4:]

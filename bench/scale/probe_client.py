@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
 import clusters
-from kafka_frames import connect, read_response, request, string
+from kafka_frames import call, string
 
 PRODUCE, METADATA, OFFSET_COMMIT, JOIN_GROUP, SYNC_GROUP, API_VERSIONS = 0, 3, 8, 11, 14, 18
 PARTITIONS_PER_REQUEST = 1000
@@ -29,8 +29,7 @@ T = TypeVar("T")
 class Response:
     def __init__(self, frame: bytes) -> None:
         self.frame = frame
-        # The correlation id comes first.
-        self.at = 4
+        self.at = 0
 
     def take(self, layout: str) -> tuple[int, ...]:
         values = struct.unpack_from(">" + layout, self.frame, self.at)
@@ -88,9 +87,7 @@ def _batch() -> bytes:
 def _call(endpoint: str | None, api: int, version: int, body: bytes) -> Response:
     if endpoint is None:
         raise ConnectionError("no broker is responsible")
-    with connect(endpoint) as broker:
-        broker.sendall(request(api, version, body))
-        return Response(read_response(broker))
+    return Response(call(endpoint, api, version, body))
 
 
 def _retry(what: str, attempt: Callable[[], T | None]) -> T:
