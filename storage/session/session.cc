@@ -39,7 +39,7 @@ constexpr Duration kLeftOutFor = std::chrono::seconds(3);
 // Until Registered tells the lease.
 constexpr Duration kDefaultLease = std::chrono::milliseconds(3000);
 constexpr int kHeartbeatsPerLease = 8;
-// A node that rejoins its ISRs causes one metadata entry for each partition. After a burst, one
+// Metadata entries can come by the thousand, as when a node rejoins its ISRs. After a burst, one
 // heartbeat reports many of them.
 constexpr int kReportBurst = 32;
 constexpr Duration kReportInterval = std::chrono::milliseconds(10);
