@@ -7,6 +7,7 @@
 #include <chrono>
 #include <sstream>
 #include <thread>
+#include <vector>
 
 #include "bench/records/peer.h"
 
@@ -61,9 +62,13 @@ class Consumer {
     CHECK_EQ(failed, 0) << rd_kafka_err2str(failed);
     partitions_ = metadata->topics[0].partition_cnt;
     rd_kafka_metadata_destroy(metadata);
+    // Once a partition is being fetched, each lookup would wait behind a long poll.
+    std::vector<int64_t> starts;
     for (int i = 0; i < partitions_; ++i) {
-      const int64_t from = is_replay ? 0 : EndOffset(config.topic, i);
-      CHECK_EQ(rd_kafka_consume_start_queue(topic_, i, from, queue_), 0);
+      starts.push_back(is_replay ? 0 : EndOffset(config.topic, i));
+    }
+    for (int i = 0; const int64_t from : starts) {
+      CHECK_EQ(rd_kafka_consume_start_queue(topic_, i++, from, queue_), 0);
     }
   }
   ~Consumer() {
