@@ -19,6 +19,7 @@ DEFINE_int32(partitions, 1, "The number of partitions of every topic.");
 DEFINE_bool(direct, false, "Bypass the page cache with O_DIRECT.");
 DEFINE_bool(sync, false, "Sync every write before its response.");
 DEFINE_uint64(wrap_bytes, 0, "For a long load that nobody reads: reuse each file at this size.");
+DEFINE_bool(verify_reads, false, "Send a batch from memory, after verifying its checksum there.");
 DEFINE_string(tls_cert, "", "Serve TLS with this certificate, on one node only. Empty: no TLS.");
 DEFINE_string(tls_key, "", "The key of that certificate.");
 
@@ -35,7 +36,8 @@ void RunFloor() {
   FloorConfig config{
       .directory = FLAGS_data,
       .partitions = FLAGS_partitions,
-      .policy = {.is_direct = FLAGS_direct, .syncs = FLAGS_sync, .wrap_bytes = FLAGS_wrap_bytes}};
+      .policy = {.is_direct = FLAGS_direct, .syncs = FLAGS_sync, .wrap_bytes = FLAGS_wrap_bytes},
+      .verifies_reads = FLAGS_verify_reads};
   if (!FLAGS_tls_cert.empty()) {
     CHECK_EQ(FLAGS_nodes, 1u) << "--tls_cert needs --nodes=1";
     config.tls = {FLAGS_tls_cert, FLAGS_tls_key};

@@ -113,8 +113,10 @@ class Session {
     const int16_t error = request.offset > found.end_offset ? kOffsetOutOfRange : int16_t{0};
     socket_.Send(EncodeFetchResponse(request, error, found.end_offset, bytes), bytes > 0);
     for (const BatchIndex::Entry& entry : found.batches) {
-      if (config_.policy.is_direct || config_.tls) {
-        socket_.Send(entry.file->Read(entry.position, entry.size, buffer_));
+      if (config_.policy.is_direct || config_.tls || config_.verifies_reads) {
+        const std::string_view batch = entry.file->Read(entry.position, entry.size, buffer_);
+        if (config_.verifies_reads) VerifyChecksum(batch);
+        socket_.Send(batch);
       } else {
         socket_.SendFile(entry.file->descriptor(), entry.position, entry.size);
       }

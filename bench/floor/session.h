@@ -19,6 +19,7 @@ struct FloorConfig {
   // Of every topic.
   int32_t partitions = 1;
   WritePolicy policy;
+  bool verifies_reads = false;
   std::optional<ServerCertificate> tls;
 };
 

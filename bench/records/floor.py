@@ -15,9 +15,11 @@ class Variant:
     syncs: bool = False
     # It stands in for retention.
     wrap_bytes: int = 0
+    verifies_reads: bool = False
 
 
 BUFFERED = (Variant(is_direct=False),)
+VERIFYING = (Variant(is_direct=False, verifies_reads=True),)
 UNSYNCED = (Variant(is_direct=False), Variant(is_direct=True))
 FLUSHED = (Variant(is_direct=False, syncs=True), Variant(is_direct=True, syncs=True))
 FLUSHED_FOR_LONG = tuple(dataclasses.replace(each, wrap_bytes=256 << 20) for each in FLUSHED)
@@ -45,6 +47,7 @@ class Floor(clusters.Brokers):
             f"--direct={variant.is_direct}",
             f"--sync={variant.syncs}",
             f"--wrap_bytes={variant.wrap_bytes}",
+            f"--verify_reads={variant.verifies_reads}",
             *flags,
         ]
         self.child = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)

@@ -170,6 +170,15 @@ ROWS = [
         *REPLAY_AIMS,
     ),
     Row(
+        "read from the start, beside a floor that verifies checksums",
+        1,
+        Rounds.read,
+        steady_figure=THROUGHPUT,
+        floors=floor.VERIFYING,
+        is_weir_only=True,
+        fixed_client="lean",
+    ),
+    Row(
         "first replay of recent records, one node",
         1,
         Rounds.replay_recent,
