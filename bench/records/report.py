@@ -29,6 +29,8 @@ class Aim:
     at_least: float | None = None
     at_most: float | None = None
     relative_to: str | None = "kafka"
+    # Added to the floor's latency, because its client does not linger.
+    linger_ms: float = 0
 
     def is_met_by(self, value: float) -> bool:
         return (self.at_least is None or value >= self.at_least) and (
@@ -82,10 +84,10 @@ class Result:
             return max(runs, key=lambda got: got[THROUGHPUT])[figure]
         return (max if figure == SUSTAINED else min)(got[figure] for got in runs)
 
-    def ratio(self, figure: str, relative_to: str | None) -> float | None:
+    def ratio(self, figure: str, relative_to: str | None, linger_ms: float = 0) -> float | None:
         weir = self.median("weir", figure)
         divisor = self.median(relative_to, figure) if relative_to else 1
-        return weir / divisor if weir is not None and divisor else None
+        return weir / (divisor + linger_ms) if weir is not None and divisor else None
 
 
 def save(path: pathlib.Path, options: dict[str, object], results: list[Result]) -> None:
@@ -110,10 +112,11 @@ def _spread(values: list[float]) -> str:
 
 
 def _aim_cell(result: Result, aim: Aim) -> str:
-    value = result.ratio(aim.figure, aim.relative_to)
+    value = result.ratio(aim.figure, aim.relative_to, aim.linger_ms)
     text = str(aim)
     if aim.relative_to == "floor":
-        text += " × floor" + (f" (is {number(value)})" if value else "")
+        text += " × (floor + linger)" if aim.linger_ms else " × floor"
+        text += f" (is {number(value)})" if value else ""
     elif aim.relative_to is None:
         text = f"Weir {text}"
     if value is None:

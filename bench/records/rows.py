@@ -259,6 +259,7 @@ ROWS = [
         Aim(P50, at_most=0.06),
         Aim(P99, at_most=0.06),
         Aim(CPU_PER_RECORD, at_most=1.2, relative_to="floor"),
+        Aim(P99, at_most=1.25, relative_to="floor", linger_ms=Traffic.linger_ms),
     ),
     Row(
         "sweep: three nodes, 100 partitions, a consumer group",
