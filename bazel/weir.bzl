@@ -1,7 +1,7 @@
 """The rules that every BUILD file of Weir loads: ours say warnings are errors, once."""
 
 load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
-load(":link_last.bzl", "link_last")
+load(":link_last.bzl", "link_last", "link_optimized_first")
 load(":precompiled.bzl", "precompiled_flags")
 load(":unity.bzl", "unity_srcs")
 
@@ -157,6 +157,11 @@ def _program(rule, name, system, srcs, copts, deps, testonly, **kwargs):
 
 def weir_binary(name, srcs = [], copts = [], deps = [], testonly = False, **kwargs):
     _program(cc_binary, name, "//bazel:headers", srcs, _code() + copts, deps, testonly, **kwargs)
+
+def weir_service(name, deps, **kwargs):
+    """A weir_binary whose speed matters more than its size."""
+    link_optimized_first(name = name + "_libraries", deps = deps, visibility = ["//visibility:private"])
+    weir_binary(name, deps = [name + "_libraries"], **kwargs)
 
 def weir_test(name, srcs = [], deps = [], copts = [], size = "small", **kwargs):
     """A GoogleTest; it comes with main().
