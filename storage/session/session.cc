@@ -105,6 +105,7 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   void Disconnect();
   void ArmSilence(Duration allowed);
   void ArmHeartbeat();
+  void DiscountOwnDelay();
   void ReportCutOffAfter(Duration delay, bool is_cut_off);
   bool HasOutdatedControllers();
 
@@ -131,6 +132,8 @@ class Session::State : public std::enable_shared_from_this<Session::State> {
   bool closed_ = false;
   host::Strand::TimerId silence_timer_ = 0;
   host::Strand::TimerId heartbeat_timer_ = 0;
+  Instant silence_ends_at_;
+  Instant heartbeat_due_at_;
   Instant next_report_at_;
   host::Strand::TimerId connect_timer_ = 0;
   host::Strand::TimerId cut_off_timer_ = 0;
@@ -259,6 +262,7 @@ bool Session::State::HasOutdatedControllers() {
 
 void Session::State::SendHeartbeat() {
   if (!registered_) return;
+  DiscountOwnDelay();
   const auto applied = events_->AppliedIndex(image_);
   if (!applied) return ArmHeartbeat();
   node::v1::FromNode message;
@@ -307,8 +311,15 @@ void Session::State::SendStop(bool can_wait) {
 
 void Session::State::ArmHeartbeat() {
   host_.strand.Cancel(heartbeat_timer_);
-  heartbeat_timer_ = host_.strand.RunAt(host_.clock.Now() + lease_ / kHeartbeatsPerLease,
-                                        lifetime_.Bind([this] { SendHeartbeat(); }));
+  heartbeat_due_at_ = host_.clock.Now() + lease_ / kHeartbeatsPerLease;
+  heartbeat_timer_ =
+      host_.strand.RunAt(heartbeat_due_at_, lifetime_.Bind([this] { SendHeartbeat(); }));
+}
+
+// An idle controller only responds to heartbeats, so it is not silent while one is overdue.
+void Session::State::DiscountOwnDelay() {
+  if (host_.clock.Now() <= heartbeat_due_at_) return;
+  ArmSilence(std::min(silence_ends_at_ - heartbeat_due_at_, lease_ / kSilencesPerLease));
 }
 
 void Session::State::ReportCutOffAfter(Duration delay, bool is_cut_off) {
@@ -322,7 +333,8 @@ void Session::State::ReportCutOffAfter(Duration delay, bool is_cut_off) {
 
 void Session::State::ArmSilence(Duration allowed) {
   host_.strand.Cancel(silence_timer_);
-  silence_timer_ = host_.strand.RunAt(host_.clock.Now() + allowed, lifetime_.Bind([this] {
+  silence_ends_at_ = host_.clock.Now() + allowed;
+  silence_timer_ = host_.strand.RunAt(silence_ends_at_, lifetime_.Bind([this] {
     silence_timer_ = 0;
     LOG(WARNING) << "controller " << endpoint_ << " is silent";
     LeaveOut();
