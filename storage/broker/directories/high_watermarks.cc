@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -98,8 +99,11 @@ void HighWatermarks::Collect(Callback<void(std::vector<Part>)> done) {
 OffsetCheckpoint HighWatermarks::Merged(std::vector<Part> parts) const {
   OffsetCheckpoint all;
   for (Part& part : parts) {
-    if (part) all.merge(*part);
+    if (!part) continue;
+    if (all.empty()) all.swap(*part);
+    all.merge(*part);
   }
+  if (std::ranges::all_of(parts, [](const Part& part) { return part.has_value(); })) return all;
   for (const auto& entry : written_) {
     if (!parts[sharding::ShardOf(entry.first, parts.size())]) all.insert(entry);
   }

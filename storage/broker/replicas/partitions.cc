@@ -25,6 +25,9 @@ constexpr int kOpenedPerTurn = 32;
 constexpr int kUpkeepTurns = 10;
 constexpr Duration kUpkeepTurn = std::chrono::seconds(1);
 
+// With many logs a turn is divided, so that none of its steps holds the event loop for long.
+int UpkeepSteps(size_t logs) { return std::clamp(static_cast<int>(logs / 2000), 1, 10); }
+
 // While replicas are being opened, it is said so often how far that is.
 constexpr Duration kOpeningToldEvery = std::chrono::seconds(5);
 
@@ -66,14 +69,15 @@ Partitions::Partitions(host::Host host, const host::AgreedClock& clock, NodeId s
 Partitions::~Partitions() { host_.strand.Cancel(upkeep_timer_); }
 
 void Partitions::ArmUpkeep() {
+  const Duration step = kUpkeepTurn / UpkeepSteps(kept_.here().size());
   upkeep_timer_ =
-      host_.strand.RunAt(host_.clock.Now() + kUpkeepTurn, lifetime_.Bind([this] { UpkeepSome(); }));
+      host_.strand.RunAt(host_.clock.Now() + step, lifetime_.Bind([this] { UpkeepSome(); }));
 }
 
 void Partitions::UpkeepSome() {
   const KeptReplicas::ById& here = kept_.here();
   auto at = looked_after_ ? here.upper_bound(*looked_after_) : here.begin();
-  for (size_t left = here.size() / kUpkeepTurns + 1; left > 0; --left) {
+  for (size_t left = here.size() / kUpkeepTurns / UpkeepSteps(here.size()) + 1; left > 0; --left) {
     if (at == here.end()) break;
     if (IsShortOfSpace(*at->second.directory)) at->second.partition->DeleteUploaded();
     at->second.partition->Upkeep(clock_.AgreedNow());
@@ -481,8 +485,9 @@ Refusal Partitions::WhyNotLed(const PartitionId& id) const {
 
 std::vector<PartitionId> Partitions::SlowHandovers() const {
   std::vector<PartitionId> slow;
-  for (const auto& [id, held] : kept_.here()) {
-    if (held.partition->handover().is_slow()) slow.push_back(id);
+  for (const auto& [id, records] : delayed_) {
+    partition::Partition* here = Find(id);
+    if (here != nullptr && here->handover().is_slow()) slow.push_back(id);
   }
   return slow;
 }
