@@ -103,8 +103,12 @@ void Partitions::TellOpening() {
   for (const Directory* directory : kept_.directories()) {
     scanned += directory->recoveries().scanned_bytes();
   }
-  LOG(INFO) << open << " of " << size() + touched_.size() + to_open_.size()
-            << " replicas are open; " << (scanned >> 20)
+  const auto unseen = std::ranges::count_if(touched_, [this](const PartitionId& id) {
+    return !Find(id) && !to_open_.contains(id) && kept_.HomeOf(id);
+  });
+  const size_t total = size() + to_open_.size() + static_cast<size_t>(unseen);
+  if (std::cmp_equal(open, total)) return;
+  LOG(INFO) << open << " of " << total << " replicas are open; " << (scanned >> 20)
             << " MiB of records that were not closed well have been read";
 }
 
