@@ -27,6 +27,8 @@ class Fencing {
   // `mark`: the last one that it told.
   void Gone(NodeId node, LogIndex mark);
   void CameBack(NodeId node);
+  // It has left some ISRs, but the metadata still shows it as unfenced.
+  bool IsHalfFenced(NodeId node) const { return begun_ && begun_->first == node; }
   // This controller does not decide any more.
   void Stop();
 

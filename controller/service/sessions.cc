@@ -437,8 +437,13 @@ void Sessions::ChangeIsr(const std::shared_ptr<Session>& session,
   command.partition = {*topic, PartitionIndex(change.partition())};
   command.leader_epoch = LeaderEpoch(change.leader_epoch());
   command.partition_epoch = PartitionEpoch(change.partition_epoch());
+  const metadata::Partition* known = machine_->tip().partitions.Find(command.partition);
   for (const auto& member : change.isr()) {
-    command.isr.push_back({NodeId(member.node_id()), NodeEpoch(member.node_epoch())});
+    const NodeId node(member.node_id());
+    // A fencing would never end if leaders undid its parts. Without its epoch, a node is
+    // ineligible.
+    const bool is_barred = fencing_.IsHalfFenced(node) && known && !known->IsInSync(node);
+    command.isr.push_back({node, is_barred ? kNoNodeEpoch : NodeEpoch(member.node_epoch())});
   }
   for (const int32_t node : change.stalled_nodes()) command.stalled.emplace_back(node);
   command.hung_directories = degradation_.HungDirectories();

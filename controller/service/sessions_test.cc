@@ -222,6 +222,36 @@ TEST_F(ManyIsrChanges, AreNotDecidedOnceANewerSessionIsOpen) {
   EXPECT_EQ(Shrunk(), decided);
 }
 
+TEST_F(NodeSessions, KeepANodeOutOfIsrsBetweenThePartsOfItsFencing) {
+  const NodeEnd leader = Join(1);
+  const NodeEnd follower = Join(2);
+  decide::CreateTopic command{.name = "wide", .partition_count = kPartitionsOfATopic};
+  command.replication_factor = 2;
+  command.new_id = TopicId(Uuid::FromRandom(1, 1));
+  machine_.Submit(command, {}, [](const MetadataDriver::Told&) {});
+  Settle();
+  follower.Break();
+  const PartitionId id = image().partitions.begin()->first;
+  while (image().partitions.Find(id)->IsInSync(NodeId(2))) {
+    SayReady(leader);
+    log_.CommitAll();
+    world_.RunFor(milliseconds(50));
+  }
+  ASSERT_TRUE(machine_.tip().nodes.Find(NodeId(2))->is_active());
+  node::v1::FromNode message;
+  node::v1::ChangeIsr& change = *message.mutable_change_isr();
+  change.set_topic_id(id.topic.ToBytes());
+  change.set_leader_epoch(image().partitions.Find(id)->leader_epoch.value());
+  change.set_partition_epoch(image().partitions.Find(id)->partition_epoch.value());
+  for (const auto& [number, node] : image().nodes) {
+    auto* member = change.add_isr();
+    member->set_node_id(number.value());
+    member->set_node_epoch(node.epoch.value());
+  }
+  leader.Send(message);
+  EXPECT_FALSE(machine_.tip().partitions.Find(id)->IsInSync(NodeId(2)));
+}
+
 TEST_F(NodeSessions, TellWhatMostClocksShow) {
   constexpr int64_t kTenDaysMs = 864'000'000;
   std::vector<NodeEnd> nodes = {Join(1), Join(2), Join(3)};
