@@ -18,6 +18,8 @@ namespace weir::decide {
 
 // Left free for what ends a decision: a node, a request.
 inline constexpr size_t kLastRecordsBytes = 64 << 10;
+// A controller sends no heartbeats while it decides or applies one part of a large change.
+inline constexpr int32_t kPartitionsPerPart = 2000;
 
 class Draft {
  public:
@@ -45,7 +47,7 @@ class Draft {
 
   // One decision holds no more.
   bool is_full() const {
-    return partitions_ >= kPartitionsMax || bytes_ + kLastRecordsBytes >= kEntryBytesMax;
+    return partitions_ >= kPartitionsPerPart || bytes_ + kLastRecordsBytes >= kEntryBytesMax;
   }
 
   // Records of so many bytes may be added.

@@ -109,7 +109,11 @@ void DegradationWatch::Mark(const metadata::Node& node) {
   LOG_IF(WARNING, why.empty()) << "node " << node.id << " is not marked as half failed any more";
   machine_->Submit(
       std::move(marks), {host_.clock.Now(), host_.clock.WallNow()},
-      lifetime_.Bind([this, id = node.id](const MetadataDriver::Told&) { deciding_.erase(id); }));
+      lifetime_.Bind([this, id = node.id](const MetadataDriver::Told& told) {
+        deciding_.erase(id);
+        if (!told.answer || !std::holds_alternative<decide::DecidedInPart>(*told.answer)) return;
+        if (const metadata::Node* marked = machine_->tip().nodes.Find(id)) Mark(*marked);
+      }));
 }
 
 }  // namespace weir::service
