@@ -378,8 +378,13 @@ TEST_F(SourceFault, FlippedBitsNeverReachAConsumer) {
     if (chance.Coin()) return;
     frame[8 + chance.Below(frame.size() - 8)] ^= static_cast<char>(1 << chance.Below(8));
   };
-  east_.proxy().Corrupt<kafka::FetchApi>(flip);
-  for (int round = 0; round < 100; ++round) {
+  // Values are under a checksum, so the copy must get past the rounds in which only they are hit.
+  east_.proxy().Corrupt<kafka::FetchApi>([this](std::string& frame) {
+    const size_t value = frame.rfind("round");
+    if (value != std::string::npos && world_.chance().Coin()) frame[value] ^= 1;
+  });
+  for (int round = 0; round < 130; ++round) {
+    if (round == 30) east_.proxy().Corrupt<kafka::FetchApi>(flip);
     east_.Write(kOrders, Numbered("round" + std::to_string(round) + "-", 3));
     // A change of the mirror ends its backoff.
     UpdateMirror([&](v1::MirrorSpec& spec) { spec.set_sync_interval_ms(1000 + round); });
