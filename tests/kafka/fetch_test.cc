@@ -62,10 +62,11 @@ TEST_F(FetchTest, WaitsForNobodyWhoIsGone) {
   FetchRequest request = FetchOf("orders", {0});
   request.max_wait_ms = 30'000;
   const std::string leader = LeaderOf("orders", 0);
-  partition::Partition* partition =
-      cluster_.node(leader)->Find({TopicNamed("orders"), PartitionIndex(0)});
   Reader reader = Wait(leader, request);
   EXPECT_FALSE(HasCome(reader, seconds(1)));
+  partition::Partition* partition =
+      cluster_.node(leader)->Find({TopicNamed("orders"), PartitionIndex(0)});
+  ASSERT_NE(partition, nullptr);
   EXPECT_EQ(partition->watches().count(), 1u);
   reader.client.reset();
   cluster_.world().RunFor(seconds(1));
