@@ -198,8 +198,7 @@ class ClientStream : public MessageStream {
   size_t StartWrite(const std::deque<Pieces>& unsent) override {
     ++under_way_;
     grpc::WriteOptions options;
-    // Another one follows at once.
-    if (unsent.size() > 1) options.set_buffer_hint();
+    if (MayBuffer()) options.set_buffer_hint();
     call_->Write(ToByteBuffer(unsent.front()), options, &written_);
     return 1;
   }

@@ -3,7 +3,10 @@
 
 #include <glog/logging.h>
 
+#include <chrono>
 #include <utility>
+
+#include "common/host/posix/system_clock.h"
 
 namespace weir::host {
 
@@ -131,6 +134,16 @@ void MessageStream::StartNextWrite() {
     finish_started_ = true;
     StartFinish(*finish_);
   }
+}
+
+// Each write takes a turn of the loop. A busy process would need seconds to fill gRPC's buffer, and
+// its peer would take that for silence.
+bool MessageStream::MayBuffer() {
+  constexpr Duration kBufferedMax = std::chrono::milliseconds(10);
+  const Instant now = SystemClock().Now();
+  if (unsent_.size() > 1 && now < flushed_at_ + kBufferedMax) return true;
+  flushed_at_ = now;
+  return false;
 }
 
 void MessageStream::WriteDone(bool ok) {

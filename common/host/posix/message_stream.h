@@ -50,6 +50,8 @@ class MessageStream : public std::enable_shared_from_this<MessageStream> {
   // From here on messages are written.
   void BeginWriting(bool ok);
   void ReadDone(std::optional<Bytes> message);
+  // Asked once in StartWrite: whether gRPC may hold this message until the next one.
+  bool MayBuffer();
   void WriteDone(bool ok);
   // The call is over; OnEnd follows, after what is still to be delivered.
   void CallEnded(CallStatus status);
@@ -90,6 +92,7 @@ class MessageStream : public std::enable_shared_from_this<MessageStream> {
   bool writing_ = true;
   // How many of `unsent_` are.
   size_t being_written_ = 0;
+  Instant flushed_at_;
   bool write_failed_ = false;
   std::optional<CallStatus> finish_;
   bool finish_started_ = false;

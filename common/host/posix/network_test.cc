@@ -155,6 +155,21 @@ TEST_F(GrpcNetworkTest, AnswersACall) {
   EXPECT_EQ(reply.view(), "dcba");
 }
 
+TEST_F(GrpcNetworkTest, DeliversPartOfABacklogWhileASlowLoopWritesTheRest) {
+  auto heard = Open(client_, Serve(), "/test.Streams/Listen");
+  heard->stream->Send({Bytes::FromString("x")});
+  RunUntil([&] { return served_ && !served_->messages.empty(); });
+  for (int i = 0; i < 200; ++i) heard->stream->Send({Bytes::FromString("x")});
+  std::function<void()> compute = [&] {
+    const Instant until = clock_.Now() + milliseconds(10);
+    while (clock_.Now() < until) continue;
+    loop_.Post(compute);
+  };
+  loop_.Post(compute);
+  RunUntil([&] { return served_->messages.size() >= 100; });
+  EXPECT_GT(heard->stream->queued_bytes(), 0u);
+}
+
 TEST_F(GrpcNetworkTest, SaysWhoCalls) {
   auto [status, reply] = Call(Serve(), "/test.Words/Whose", {});
   EXPECT_TRUE(reply.view().starts_with("tester at 127.0.0.1:")) << reply.view();

@@ -235,8 +235,7 @@ class ServerStream : public MessageStream, public ServerCall {
 
   size_t StartWrite(const std::deque<Pieces>& unsent) override {
     ++under_way_;
-    // Another one follows at once.
-    call_.Write(unsent.front(), unsent.size() > 1 ? GRPC_WRITE_BUFFER_HINT : 0, &written_);
+    call_.Write(unsent.front(), MayBuffer() ? GRPC_WRITE_BUFFER_HINT : 0, &written_);
     return 1;
   }
 
