@@ -17,6 +17,8 @@ namespace {
 
 constexpr Duration kBackoff = std::chrono::milliseconds(20);
 constexpr Duration kBackoffMax = std::chrono::milliseconds(250);
+constexpr Duration kBackoffPerPartition = std::chrono::microseconds(100);
+constexpr Duration kBackoffForWorkMax = std::chrono::seconds(3);
 // What leaders may send that is not yet acknowledged: in all, and on one stream. A stream of which
 // twice as much is held here is not read any more until it is less.
 constexpr int64_t kCreditOfAll = 128 << 20;
@@ -178,7 +180,12 @@ void FollowerStreams::Tell(StreamKey key, uint64_t generation,
 }
 
 void FollowerStreams::OpenLater(Connection& connection) {
-  const Instant at = host_.clock.Now() + connection.backoff;
+  // An attempt costs a message for each partition, and must leave the loop time for the failover.
+  const Duration for_work = std::min<Duration>(
+      kBackoffPerPartition * std::ssize(connection.followers), kBackoffForWorkMax);
+  const bool is_first_retry = connection.backoff == kBackoff;
+  const Instant at =
+      host_.clock.Now() + (is_first_retry ? kBackoff : std::max(connection.backoff, for_work));
   connection.backoff = std::min(connection.backoff * 2, kBackoffMax);
   connection.timer = host_.strand.RunAt(at, lifetime_.Bind([this, key = connection.key] {
     auto found = connections_.find(key);

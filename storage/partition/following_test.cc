@@ -61,6 +61,23 @@ class FollowingTest : public LoneReplica, private host::StreamEvents {
   void OnEnd(host::CallStatus) override { leaders_end.reset(); }
 };
 
+TEST_F(FollowingTest, RetriesADeadLeaderLessOftenForManyPartitions) {
+  struct Counting : Follower {
+    void OnStreamOpened() override {}
+    void OnStreamEnded() override { ++failures; }
+    void OnLeaderMessage(const node::v1::FromLeader&, Bytes) override {}
+    int failures = 0;
+  } follower;
+  constexpr int kPartitions = 10'000;
+  world.AddProcess("dead");
+  FollowerStreams many{process.host(), [] { return ClusterId(Uuid::FromRandom(3, 4)); }, kSelf,
+                       [](NodeId) { return std::optional<host::Endpoint>("dead:9000"); }};
+  for (int i = 0; i < kPartitions; ++i)
+    many.Subscribe({kLeader}, {TopicId(), PartitionIndex(i)}, &follower);
+  world.RunFor(std::chrono::milliseconds(1900));
+  EXPECT_EQ(follower.failures / kPartitions, 3);
+}
+
 TEST_F(FollowingTest, TellsItsLeaderWhatItHas) {
   Acknowledge(3);
   Acknowledge(5);

@@ -239,6 +239,10 @@ void FeedStream::ResumeAll() {
   for (const auto& [id, deferred] : std::exchange(deferred_, {})) {
     AnswerFollow(deferred.name, deferred.request);
   }
+  // Reviewing thousands must leave the loop time for the metadata that they wait for.
+  const Duration for_work = std::min<Duration>(
+      std::chrono::microseconds(50) * std::ssize(deferred_), std::chrono::seconds(2));
+  if (for_work > kDeferredReviewedEvery) deferred_timer_.Set(shared_->host.clock.Now() + for_work);
 }
 
 void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowRequest& request) {
