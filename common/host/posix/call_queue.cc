@@ -32,7 +32,23 @@ void CallQueue::Hear() {
 void CallQueue::HandOver(void* tag, bool ok) {
   auto* call = static_cast<CallTag*>(tag);
   if (call == &asked_) return LookAround();
+  if (ContinueChain(call, ok)) return;
   events_->Push([call, ok] { call->Done(ok); });
+}
+
+void CallQueue::Chain(CallTag* tag, Callback<bool()> start) {
+  const std::lock_guard lock(mutex_);
+  CHECK(start());
+  chains_.emplace(tag, std::move(start));
+}
+
+bool CallQueue::ContinueChain(CallTag* tag, bool ok) {
+  const std::lock_guard lock(mutex_);
+  const auto chain = chains_.find(tag);
+  if (chain == chains_.end()) return false;
+  if (ok && chain->second()) return true;
+  chains_.erase(chain);
+  return false;
 }
 
 void CallQueue::LookAround() {

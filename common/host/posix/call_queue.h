@@ -11,6 +11,7 @@
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <thread>
@@ -52,6 +53,9 @@ class CallQueue final : private Ear {
   CallQueue& operator=(const CallQueue&) = delete;
 
   grpc::CompletionQueue* queue() { return &queue_; }
+  // `start` begins an operation with `tag`, and returns false if none is left. It runs now, and on
+  // the queue's thread after each success. The tag is done once, after the last or a failure.
+  void Chain(CallTag* tag, Callback<bool()> start);
 
   // From now on nothing is delivered but by DeliverUntil.
   void Close() { events_->Close(); }
@@ -65,6 +69,7 @@ class CallQueue final : private Ear {
   // On the thread.
   void Hear();
   void HandOver(void* tag, bool ok);
+  bool ContinueChain(CallTag* tag, bool ok);
   void LookAround();
 
   EventLoop& loop_;
@@ -79,6 +84,7 @@ class CallQueue final : private Ear {
   // Guarded by mutex_.
   bool is_asked_ = false;
   uint64_t looks_ = 0;
+  std::map<CallTag*, Callback<bool()>> chains_;
 
   std::thread thread_;
 };

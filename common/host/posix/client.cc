@@ -97,6 +97,18 @@ gpr_timespec DeadlineIn(Duration timeout) {
                       gpr_time_from_nanos(timeout.count(), GPR_TIMESPAN));
 }
 
+std::deque<grpc::ByteBuffer> NextBatchOf(const std::deque<Pieces>& unsent) {
+  constexpr size_t kBytesMax = 64 << 10;
+  std::deque<grpc::ByteBuffer> batch;
+  size_t bytes = 0;
+  for (const Pieces& message : unsent) {
+    bytes += SizeOf(message);
+    if (bytes > kBytesMax && !batch.empty()) break;
+    batch.push_back(ToByteBuffer(message));
+  }
+  return batch;
+}
+
 }  // namespace
 
 struct Client::CachedChannel {
@@ -197,10 +209,18 @@ class ClientStream : public MessageStream {
 
   size_t StartWrite(const std::deque<Pieces>& unsent) override {
     ++under_way_;
-    grpc::WriteOptions options;
-    if (MayBuffer()) options.set_buffer_hint();
-    call_->Write(ToByteBuffer(unsent.front()), options, &written_);
-    return 1;
+    std::deque<grpc::ByteBuffer> batch = NextBatchOf(unsent);
+    const size_t count = batch.size();
+    // gRPC takes one message at a time, and a busy loop would get to one in each of its turns.
+    client_.events_->Chain(&written_, [this, batch = std::move(batch)]() mutable {
+      if (batch.empty()) return false;
+      grpc::WriteOptions options;
+      if (batch.size() > 1) options.set_buffer_hint();
+      call_->Write(batch.front(), options, &written_);
+      batch.pop_front();
+      return true;
+    });
+    return count;
   }
 
   void StartFinish(const CallStatus&) override {

@@ -155,19 +155,39 @@ TEST_F(GrpcNetworkTest, AnswersACall) {
   EXPECT_EQ(reply.view(), "dcba");
 }
 
-TEST_F(GrpcNetworkTest, DeliversPartOfABacklogWhileASlowLoopWritesTheRest) {
-  auto heard = Open(client_, Serve(), "/test.Streams/Listen");
-  heard->stream->Send({Bytes::FromString("x")});
-  RunUntil([&] { return served_ && !served_->messages.empty(); });
-  for (int i = 0; i < 200; ++i) heard->stream->Send({Bytes::FromString("x")});
-  std::function<void()> compute = [&] {
+class BusyLoopTest : public GrpcNetworkTest {
+ protected:
+  static constexpr size_t kBacklog = 200;
+
+  void SetUp() override {
+    opened_->stream->Send({Bytes::FromString("hello")});
+    RunUntil([this] { return served_ && !served_->messages.empty(); });
+    served_->messages.clear();
+    Compute();
+  }
+  void Compute() {
     const Instant until = clock_.Now() + milliseconds(10);
     while (clock_.Now() < until) continue;
-    loop_.Post(compute);
-  };
-  loop_.Post(compute);
-  RunUntil([&] { return served_->messages.size() >= 100; });
-  EXPECT_GT(heard->stream->queued_bytes(), 0u);
+    loop_.Post([this] { Compute(); });
+  }
+  static void SendBacklog(const Heard& from) {
+    for (size_t i = 0; i < kBacklog; ++i) from.stream->Send({Bytes::FromString(std::to_string(i))});
+  }
+
+  std::shared_ptr<Heard> opened_ = Open(client_, Serve(), "/test.Streams/Listen");
+};
+
+TEST_F(BusyLoopTest, DeliversPartOfAServersBacklogWhileItWritesTheRest) {
+  SendBacklog(*served_);
+  RunUntil([this] { return opened_->messages.size() >= kBacklog / 2; });
+  EXPECT_GT(served_->stream->queued_bytes(), 0u);
+}
+
+TEST_F(BusyLoopTest, WritesAClientsBacklogInOrderAndAtOnce) {
+  SendBacklog(*opened_);
+  RunUntil([this] { return served_->messages.size() >= kBacklog / 2; });
+  EXPECT_EQ(opened_->stream->queued_bytes(), 0u);
+  for (int i = 0; const std::string& each : served_->messages) EXPECT_EQ(each, std::to_string(i++));
 }
 
 TEST_F(GrpcNetworkTest, SaysWhoCalls) {
