@@ -6,16 +6,12 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <algorithm>
-#include <chrono>
-
 namespace weir::bench {
 namespace {
 
 constexpr size_t kBlockBytes = 4096;
 constexpr size_t kHugePageBytes = 2 << 20;
 constexpr size_t kPreallocationBytes = 64 << 20;
-constexpr std::chrono::milliseconds kFetchWait(500);
 
 size_t RoundUpToBlock(size_t size) { return (size + kBlockBytes - 1) / kBlockBytes * kBlockBytes; }
 
@@ -58,41 +54,6 @@ std::string_view LogFile::Read(size_t position, size_t size, AlignedBuffer& buff
   PCHECK(pread(fd_, blocks.data(), blocks.size(), static_cast<off_t>(position - lead)) >=
          static_cast<ssize_t>(lead + size));
   return {blocks.data() + lead, size};
-}
-
-Offset BatchIndex::Add(const PartitionName& partition, Entry batch, int32_t records) {
-  const std::lock_guard lock(mutex_);
-  std::vector<Entry>& batches = partitions_[{partition.topic, partition.index}].batches;
-  const Offset base_offset = batches.empty() ? Offset(0) : batches.back().end_offset;
-  batch.end_offset = base_offset + records;
-  batches.push_back(std::move(batch));
-  return base_offset;
-}
-
-void BatchIndex::Commit(const PartitionName& partition, Offset end) {
-  std::unique_lock lock(mutex_);
-  Partition& log = partitions_[{partition.topic, partition.index}];
-  log.committed_end = std::max(log.committed_end, end);
-  lock.unlock();
-  log.committed.notify_all();
-}
-
-BatchIndex::Found BatchIndex::Find(const PartitionName& partition, Offset offset,
-                                   size_t max_bytes) {
-  std::unique_lock lock(mutex_);
-  Partition& log = partitions_[{partition.topic, partition.index}];
-  log.committed.wait_for(lock, kFetchWait, [&] { return offset != log.committed_end; });
-  const std::vector<Entry>& batches = log.batches;
-  Found found{.end_offset = log.committed_end};
-  size_t bytes = 0;
-  for (auto batch = std::ranges::upper_bound(batches, offset, {}, &Entry::end_offset);
-       batch != batches.end() && batch->end_offset <= found.end_offset &&
-       (bytes == 0 || bytes + batch->size <= max_bytes);
-       ++batch) {
-    bytes += batch->size;
-    found.batches.push_back(*batch);
-  }
-  return found;
 }
 
 }  // namespace weir::bench

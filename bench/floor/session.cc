@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "bench/lean/protocol.h"
+#include "bench/floor/messages.h"
 #include "common/codec/compression_stream.h"
 #include "common/records/batch.h"
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "bench/floor/batch_index.h"
 #include "bench/floor/log_file.h"
 #include "bench/lean/socket.h"
 

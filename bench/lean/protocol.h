@@ -6,7 +6,6 @@
 
 #include <array>
 #include <cstdint>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +16,8 @@
 namespace weir::bench {
 
 enum class ApiKey : int16_t { kProduce = 0, kFetch = 1, kMetadata = 3 };
+
+int16_t VersionOf(ApiKey api);
 
 inline constexpr int16_t kAcksAll = -1;
 inline constexpr int16_t kOffsetOutOfRange = 1;
@@ -55,23 +56,16 @@ struct FetchResult {
 // into it, and stop the process if it is malformed or has another correlation id.
 
 std::string EncodeRequest(const Request& request);
-Request DecodeRequest(std::string_view frame);
 
 // The two requests of a login with SASL PLAIN. Both responses begin with an error code.
 std::array<std::string, 2> EncodePlainLogin(std::string_view user, std::string_view password);
 int16_t DecodeLoginResponse(std::string_view frame);
 
-// Broker `i % brokers.size()` leads partition `i`.
-std::string EncodeMetadataResponse(const Request& request, std::span<const Address> brokers,
-                                   int32_t partitions);
 // The leader of each partition. Empty if the topic is unknown or a partition has no leader.
 std::vector<Address> DecodeMetadataResponse(std::string_view frame, int32_t correlation_id);
 
-std::string EncodeProduceResponse(const Request& request, Offset base_offset);
 ProduceResult DecodeProduceResponse(std::string_view frame, int32_t correlation_id);
 
-std::string EncodeFetchResponse(const Request& request, int16_t error, Offset high_watermark,
-                                size_t batch_bytes);
 FetchResult DecodeFetchResponse(std::string_view frame, int32_t correlation_id);
 
 }  // namespace weir::bench
