@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The floor of the benchmarks: a plain program that moves the same bytes as a broker, for the lean
-// client only. It receives, checksums, decompresses, forwards and writes batches, or sends
-// them. It validates no record and recovers from nothing. It prints its
-// addresses, and runs until it is killed.
+// client and librdkafka. It receives, checksums, decompresses, forwards and writes batches, or
+// sends them. It validates no record and recovers from nothing. It prints its addresses, and runs
+// until it is killed.
 #include <gflags/gflags.h>
 #include <glog/logging.h>
 
+#include <csignal>
 #include <functional>
 #include <iostream>
 #include <thread>
@@ -18,8 +19,9 @@ DEFINE_uint32(nodes, 1, "Listeners on loopback. A leader forwards each batch to 
 DEFINE_int32(partitions, 1, "The number of partitions of every topic.");
 DEFINE_bool(direct, false, "Bypass the page cache with O_DIRECT.");
 DEFINE_bool(sync, false, "Sync every write before its response.");
-DEFINE_uint64(wrap_bytes, 0, "For a long load that nobody reads: reuse each file at this size.");
+DEFINE_uint64(wrap_bytes, 0, "Reuse each file at this size. Consumers need --serve_from_memory.");
 DEFINE_bool(verify_reads, false, "Send a batch from memory, after verifying its checksum there.");
+DEFINE_bool(serve_from_memory, false, "Keep a copy of every batch for consumers.");
 DEFINE_string(tls_cert, "", "Serve TLS with this certificate, on one node only. Empty: no TLS.");
 DEFINE_string(tls_key, "", "The key of that certificate.");
 
@@ -37,7 +39,8 @@ void RunFloor() {
       .directory = FLAGS_data,
       .partitions = FLAGS_partitions,
       .policy = {.is_direct = FLAGS_direct, .syncs = FLAGS_sync, .wrap_bytes = FLAGS_wrap_bytes},
-      .verifies_reads = FLAGS_verify_reads};
+      .verifies_reads = FLAGS_verify_reads,
+      .serves_from_memory = FLAGS_serve_from_memory};
   if (!FLAGS_tls_cert.empty()) {
     CHECK_EQ(FLAGS_nodes, 1u) << "--tls_cert needs --nodes=1";
     config.tls = {FLAGS_tls_cert, FLAGS_tls_key};
@@ -59,9 +62,11 @@ void RunFloor() {
 }  // namespace weir::bench
 
 int main(int argc, char** argv) {
-  gflags::SetUsageMessage("stores and serves the lean client's batches with the least work");
+  gflags::SetUsageMessage("stores and serves batches with the least work");
   gflags::ParseCommandLineFlags(&argc, &argv, true);
   FLAGS_logtostderr = true;
   google::InitGoogleLogging(argv[0]);
+  // sendfile has no flag that suppresses the signal.
+  PCHECK(std::signal(SIGPIPE, SIG_IGN) != SIG_ERR);
   weir::bench::RunFloor();
 }

@@ -18,6 +18,8 @@ namespace {
 constexpr int16_t kAcksOfCopy = 1;
 // Requests that have already arrived share a write and a sync, up to this size.
 constexpr size_t kGroupBytes = 2 << 20;
+// Smaller batches are cheaper to copy than to send one by one.
+constexpr size_t kCopyBytesMax = 64 << 10;
 
 records::BatchHeader VerifyChecksum(std::string_view batch) {
   const auto header = records::ParseBatch(batch);
@@ -41,20 +43,37 @@ class Session {
     while (const std::optional<size_t> size = socket_.ReceiveFrameSize()) {
       const std::span<char> frame = buffer_.Part(buffered_, *size);
       socket_.Receive(frame);
-      const Request request = DecodeRequest({frame.data(), frame.size()});
+      const ReceivedRequest request = DecodeRequest({frame.data(), frame.size()});
       if (request.api == ApiKey::kProduce) {
         buffered_ += frame.size();
         Produce(request);
         if (buffered_ >= kGroupBytes || !socket_.WaitUntilReadable({})) Commit();
-      } else if (request.api == ApiKey::kFetch) {
+        continue;
+      }
+      if (buffered_ > 0) Commit();
+      if (request.api == ApiKey::kFetch) {
         Fetch(request);
       } else {
-        socket_.Send(EncodeMetadataResponse(request, config_.nodes, config_.partitions));
+        socket_.Send(ResponseTo(request));
       }
     }
   }
 
  private:
+  std::string ResponseTo(const ReceivedRequest& request) {
+    switch (request.api) {
+      case ApiKey::kApiVersions:
+        return EncodeApiVersionsResponse(request);
+      case ApiKey::kInitProducerId:
+        return EncodeInitProducerIdResponse(request);
+      case ApiKey::kListOffsets:
+        return EncodeListOffsetsResponse(
+            request, request.wants_log_start ? Offset(0) : index_.CommittedEnd(request.partition));
+      default:
+        return EncodeMetadataResponse(request, config_.nodes, config_.partitions);
+    }
+  }
+
   void Produce(const Request& request) {
     if (file_ == nullptr) Open(request);
     const records::BatchHeader header = VerifyChecksum(request.batch);
@@ -64,9 +83,11 @@ class Session {
       // The batch is the end of its frame, and the file holds whole frames.
       const size_t size = request.batch.size();
       const size_t position = buffered_ - size;
+      const auto copy = config_.serves_from_memory ? std::make_shared<std::string>() : nullptr;
       base_offset =
-          index_.Add(request.partition, {file_, file_->end() + position, size}, header.count);
+          index_.Add(request.partition, {file_, file_->end() + position, size, copy}, header.count);
       records::Stamp(buffer_.Part(position, size).data(), base_offset, LeaderEpoch(0));
+      if (copy) *copy = request.batch;
       ends_.emplace_back(request.partition, base_offset + header.count);
       Forward(request);
     }
@@ -84,42 +105,62 @@ class Session {
   }
 
   void Forward(Request request) {
+    if (followers_.empty()) return;
     request.acks = kAcksOfCopy;
-    for (Socket& follower : followers_) {
-      follower.Send(EncodeRequest(request), /*has_more=*/true);
-      follower.Send(request.batch);
+    for_followers_ += EncodeRequest(request);
+    if (request.batch.size() < kCopyBytesMax) {
+      for_followers_ += request.batch;
+    } else {
+      SendToFollowers(request.batch);
     }
   }
 
+  void SendToFollowers(std::string_view large_batch = {}) {
+    for (Socket& follower : followers_) {
+      follower.Send(for_followers_, /*has_more=*/!large_batch.empty());
+      follower.Send(large_batch);
+    }
+    for_followers_.clear();
+  }
+
   void Commit() {
+    SendToFollowers();
     file_->Append(buffer_, std::exchange(buffered_, 0));
     for (Socket& follower : followers_) {
       for (int32_t id : correlation_ids_) {
         CHECK_EQ(DecodeProduceResponse(follower.ReceiveFrame(follower_response_), id).error, 0);
       }
     }
-    for (const auto& [partition, end] : std::exchange(ends_, {})) index_.Commit(partition, end);
+    index_.Commit(std::exchange(ends_, {}));
     socket_.Send(responses_);
     responses_.clear();
     correlation_ids_.clear();
   }
 
-  void Fetch(const Request& request) {
-    CHECK_EQ(buffered_, 0u) << "a connection must not fetch while it produces";
-    const BatchIndex::Found found =
-        index_.Find(request.partition, request.offset, static_cast<size_t>(request.max_bytes));
-    size_t bytes = 0;
-    for (const BatchIndex::Entry& batch : found.batches) bytes += batch.size;
-    const int16_t error = request.offset > found.end_offset ? kOffsetOutOfRange : int16_t{0};
-    socket_.Send(EncodeFetchResponse(request, error, found.end_offset, bytes), bytes > 0);
-    for (const BatchIndex::Entry& entry : found.batches) {
-      if (config_.policy.is_direct || config_.tls || config_.verifies_reads) {
-        const std::string_view batch = entry.file->Read(entry.position, entry.size, buffer_);
-        if (config_.verifies_reads) VerifyChecksum(batch);
-        socket_.Send(batch);
-      } else {
-        socket_.SendFile(entry.file->descriptor(), entry.position, entry.size);
+  void Fetch(const ReceivedRequest& request) {
+    const auto partitions = index_.Find(request.partition.topic, request.positions);
+    std::string unsent = EncodeFetchHeader(request, partitions);
+    for (size_t i = 0; i < partitions.size(); ++i) {
+      unsent += EncodePartitionHeader(request.positions[i], partitions[i]);
+      for (const BatchIndex::Entry& entry : partitions[i].batches) {
+        if (entry.copy) {
+          unsent += *entry.copy;
+        } else {
+          socket_.Send(std::exchange(unsent, {}), /*has_more=*/true);
+          SendStored(entry);
+        }
       }
+    }
+    socket_.Send(unsent);
+  }
+
+  void SendStored(const BatchIndex::Entry& entry) {
+    if (config_.policy.is_direct || config_.tls || config_.verifies_reads) {
+      const std::string_view batch = entry.file->Read(entry.position, entry.size, buffer_);
+      if (config_.verifies_reads) VerifyChecksum(batch);
+      socket_.Send(batch);
+    } else {
+      socket_.SendFile(entry.file->descriptor(), entry.position, entry.size);
     }
   }
 
@@ -134,6 +175,7 @@ class Session {
   AlignedBuffer buffer_;
   size_t buffered_ = 0;
   std::string responses_;
+  std::string for_followers_;
   std::vector<int32_t> correlation_ids_;
   std::vector<std::pair<PartitionName, Offset>> ends_;
 };
@@ -142,6 +184,7 @@ class Session {
 
 void Serve(Socket socket, const FloorConfig& config, BatchIndex& index) {
   if (config.tls) socket.AcceptTls(*config.tls);
+  socket.TolerateDisconnect();
   Session(std::move(socket), config, index).Run();
 }
 

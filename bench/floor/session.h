@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves one connection of the lean client, or of another floor node, on the calling thread.
+// Serves one connection of a client, or of another floor node, on the calling thread.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@ struct FloorConfig {
   int32_t partitions = 1;
   WritePolicy policy;
   bool verifies_reads = false;
+  bool serves_from_memory = false;
   std::optional<ServerCertificate> tls;
 };
 

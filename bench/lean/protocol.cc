@@ -22,10 +22,15 @@ int16_t VersionOf(ApiKey api) {
       return 7;
     case ApiKey::kFetch:
       return 11;
+    case ApiKey::kListOffsets:
+    case ApiKey::kInitProducerId:
+      return 1;
     case ApiKey::kMetadata:
       return 4;
+    case ApiKey::kApiVersions:
+      return 3;
   }
-  LOG(FATAL) << "API " << std::to_underlying(api) << " is not Produce, Fetch or Metadata";
+  LOG(FATAL) << "API " << std::to_underlying(api) << " is not supported";
 }
 
 std::array<std::string, 2> EncodePlainLogin(std::string_view user, std::string_view password) {
@@ -63,6 +68,8 @@ std::string EncodeRequest(const Request& request) {
       out.Int64(request.offset.value()).Int64(/*log_start_offset=*/-1).Int32(request.max_bytes);
       out.Size(/*forgotten_topics=*/0).String(/*rack_id=*/"");
       break;
+    default:
+      LOG(FATAL) << "the lean client sends only Metadata, Produce and Fetch";
   }
   return out.Finish(request.batch.size());
 }

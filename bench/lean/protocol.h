@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of Kafka's protocol that the lean client and the floor use: Metadata v4, Produce v7 and
+// The part of Kafka's protocol that the lean client uses: Metadata v4, Produce v7 and
 // Fetch v11, for one topic and one partition per request. It does not use Weir's codec, which is
 // part of what is measured.
 #pragma once
@@ -15,7 +15,14 @@
 
 namespace weir::bench {
 
-enum class ApiKey : int16_t { kProduce = 0, kFetch = 1, kMetadata = 3 };
+enum class ApiKey : int16_t {
+  kProduce = 0,
+  kFetch = 1,
+  kListOffsets = 2,
+  kMetadata = 3,
+  kApiVersions = 18,
+  kInitProducerId = 22,
+};
 
 int16_t VersionOf(ApiKey api);
 

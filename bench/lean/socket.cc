@@ -68,11 +68,16 @@ Address Socket::local_address() const {
   return {inet_ntoa(address.sin_addr), ntohs(address.sin_port)};
 }
 
+bool Socket::IsToleratedDisconnect(ptrdiff_t result) const {
+  return tolerates_disconnect_ && result < 0 && (errno == EPIPE || errno == ECONNRESET);
+}
+
 void Socket::Send(std::string_view bytes, bool has_more) {
   if (tls_) return tls_->Send(bytes, has_more);
   while (!bytes.empty()) {
     const ssize_t sent =
         send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL | (has_more ? MSG_MORE : 0));
+    if (IsToleratedDisconnect(sent)) return;
     PCHECK(sent > 0);
     bytes.remove_prefix(static_cast<size_t>(sent));
   }
@@ -81,7 +86,9 @@ void Socket::Send(std::string_view bytes, bool has_more) {
 void Socket::SendFile(int file, size_t from, size_t size) {
   const auto end = static_cast<off_t>(from + size);
   for (auto position = static_cast<off_t>(from); position < end;) {
-    PCHECK(sendfile(fd_, file, &position, static_cast<size_t>(end - position)) > 0);
+    const ssize_t sent = sendfile(fd_, file, &position, static_cast<size_t>(end - position));
+    if (IsToleratedDisconnect(sent)) return;
+    PCHECK(sent > 0);
   }
 }
 
@@ -99,6 +106,7 @@ bool Socket::TryReceive(std::span<char> into) {
   if (tls_) return tls_->Receive(into);
   for (size_t filled = 0; filled < into.size();) {
     const ssize_t received = recv(fd_, into.data() + filled, into.size() - filled, MSG_WAITALL);
+    if (IsToleratedDisconnect(received)) return false;
     PCHECK(received >= 0);
     if (received == 0 && filled == 0) return false;
     CHECK_GT(received, 0) << kClosedWithinFrame;

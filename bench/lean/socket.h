@@ -34,7 +34,9 @@ class Socket {
   static Socket Listen();
 
   Socket(Socket&& other) noexcept
-      : fd_(std::exchange(other.fd_, -1)), tls_(std::move(other.tls_)) {}
+      : fd_(std::exchange(other.fd_, -1)),
+        tls_(std::move(other.tls_)),
+        tolerates_disconnect_(other.tolerates_disconnect_) {}
   Socket& operator=(Socket&&) = delete;
   ~Socket();
 
@@ -44,6 +46,9 @@ class Socket {
     tls_ = std::make_unique<TlsStream>(fd_, certificate);
   }
   bool has_tls() const { return tls_ != nullptr; }
+
+  // librdkafka closes a connection while it is still owed a response. That is then dropped.
+  void TolerateDisconnect() { tolerates_disconnect_ = true; }
 
   Socket Accept();
   Address local_address() const;
@@ -64,9 +69,11 @@ class Socket {
   explicit Socket(int fd);
   // False if the peer has closed the connection before the first byte.
   bool TryReceive(std::span<char> into);
+  bool IsToleratedDisconnect(ptrdiff_t result) const;
 
   int fd_;
   std::unique_ptr<TlsStream> tls_;
+  bool tolerates_disconnect_ = false;
 };
 
 }  // namespace weir::bench

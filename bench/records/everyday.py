@@ -9,6 +9,7 @@ import subprocess
 import tempfile
 from collections.abc import Iterator
 
+from floor import Floor
 from rounds import Figures, Rounds
 
 CPU_PER_RECORD = "broker CPU-µs/record"
@@ -41,10 +42,6 @@ class Traffic:
     group: str = ""
 
     @property
-    def batch_records(self) -> int:
-        return max(1, self.rate * self.linger_ms // (1000 * self.partitions))
-
-    @property
     def segment_bytes(self) -> int:
         return max(1 << 20, (64 << 20) // self.partitions)
 
@@ -65,28 +62,25 @@ def _fill_until_retention(on: Rounds, topic: str, traffic: Traffic) -> None:
 
 
 def _load(on: Rounds, topic: str, traffic: Traffic, seconds: float) -> Figures:
-    flags: dict[str, object] = (
-        {"batch_records": traffic.batch_records}
-        if on.client == "lean"
-        else {"linger_ms": traffic.linger_ms, "keys": KEYS, "group": traffic.group}
-    )
-    # The lean client knows no groups, and a group reads each record once.
-    consumers = 1 if traffic.group and on.client == "lean" else traffic.consumers
+    # The floor knows no groups, and a group reads each record once.
+    if traffic.group and isinstance(on.cluster, Floor):
+        traffic = dataclasses.replace(traffic, group="", consumers=1)
     return on.load(
         topic,
         "pace",
         rate=traffic.rate,
         seconds=seconds + WARM_SECONDS,
         warm_seconds=WARM_SECONDS,
-        consumers=consumers,
-        **flags,
+        consumers=traffic.consumers,
+        linger_ms=traffic.linger_ms,
+        keys=KEYS,
+        group=traffic.group,
     )
 
 
 def steady(on: Rounds, traffic: Traffic) -> Figures:
     with _topic(on, traffic) as topic:
-        # The floor, which the lean client loads, has no retention.
-        if on.client != "lean":
+        if not isinstance(on.cluster, Floor):
             _fill_until_retention(on, topic, traffic)
         got = _load(on, topic, traffic, 2 * on.seconds)
     return {
@@ -101,8 +95,7 @@ def sweep(on: Rounds) -> Figures:
     """Raises the rate until two steps in a row are too slow."""
     first = Traffic(SWEEP_RATES[0], partitions=100, consumers=2, group="sweep")
     highest = misses = 0
-    with contextlib.ExitStack() as stack:
-        topic = stack.enter_context(_topic(on, first))
+    with _topic(on, first) as topic:
         for rate in SWEEP_RATES:
             got = _load(on, topic, dataclasses.replace(first, rate=rate, group=topic), on.seconds)
             highest, misses = (
@@ -110,9 +103,6 @@ def sweep(on: Rounds) -> Figures:
             )
             if misses == 2:
                 break
-            if on.client == "lean":
-                # Its consumers begin at offset 0.
-                topic = stack.enter_context(_topic(on, first))
     return {HIGHEST_RATE: highest}
 
 

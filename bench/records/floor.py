@@ -16,6 +16,8 @@ class Variant:
     # It stands in for retention.
     wrap_bytes: int = 0
     verifies_reads: bool = False
+    serves_from_memory: bool = False
+    partitions: int | None = None
 
 
 BUFFERED = (Variant(is_direct=False),)
@@ -23,6 +25,16 @@ VERIFYING = (Variant(is_direct=False, verifies_reads=True),)
 UNSYNCED = (Variant(is_direct=False), Variant(is_direct=True))
 FLUSHED = (Variant(is_direct=False, syncs=True), Variant(is_direct=True, syncs=True))
 FLUSHED_FOR_LONG = tuple(dataclasses.replace(each, wrap_bytes=256 << 20) for each in FLUSHED)
+
+
+def journaled(partitions: int) -> tuple[Variant, ...]:
+    """For small batches. A sync is cheapest if it overwrites blocks, as it does in a journal."""
+    return tuple(
+        dataclasses.replace(
+            each, wrap_bytes=256 << 10, serves_from_memory=True, partitions=partitions
+        )
+        for each in FLUSHED
+    )
 
 
 class Floor(clusters.Brokers):
@@ -38,7 +50,7 @@ class Floor(clusters.Brokers):
     ) -> None:
         self.dir = folder
         self.nodes = nodes
-        self.partitions = clusters.usual_partitions(nodes)
+        self.partitions = variant.partitions or clusters.usual_partitions(nodes)
         command = [
             str(build / "bench" / "floor" / "floor"),
             f"--data={folder}",
@@ -48,6 +60,7 @@ class Floor(clusters.Brokers):
             f"--sync={variant.syncs}",
             f"--wrap_bytes={variant.wrap_bytes}",
             f"--verify_reads={variant.verifies_reads}",
+            f"--serve_from_memory={variant.serves_from_memory}",
             *flags,
         ]
         self.child = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
@@ -65,7 +78,7 @@ class Floor(clusters.Brokers):
         flushes: bool,
         configs: Mapping[str, object] | None = None,
     ) -> None:
-        assert replicas == self.nodes
+        assert (partitions, replicas) == (self.partitions, self.nodes)
 
     def delete(self, topic: str) -> None:
         for path in self.paths_of(topic):

@@ -71,13 +71,11 @@ class Bench:
                 cluster.stop()
 
     def run_row(self, row: Row, standing: dict[str, Rounds]) -> None:
-        for index, client in enumerate(clients_of(row, self.options.client)):
+        for client in clients_of(row, self.options.client):
             taken = turns.Turns(row, client, self.options)
             for peer in self.peers_of(row):
                 taken.take(peer, standing[peer])
-            if index > 0:
-                taken.result.floors = self.results[-1].floors
-            elif not self.options.no_floor:
+            if not self.options.no_floor:
                 taken.measure_floor()
             if self.options.beside:
                 taken.result.aims = ()

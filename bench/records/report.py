@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import floor
-from rounds import CLIENT_CPU_PER_GB, SUSTAINED, THROUGHPUT, Figures
+from rounds import SUSTAINED, THROUGHPUT, Figures
 
 CLIENT_NAMES = {
     "lean": "lean client",
@@ -29,8 +29,6 @@ class Aim:
     at_least: float | None = None
     at_most: float | None = None
     relative_to: str | None = "kafka"
-    # Added to the floor's latency, because its client does not linger.
-    linger_ms: float = 0
 
     def is_met_by(self, value: float) -> bool:
         return (self.at_least is None or value >= self.at_least) and (
@@ -78,16 +76,16 @@ class Result:
     def floor(self, figure: str) -> float | None:
         """The best of buffered and direct I/O. Rates are all from the variant with most MB/s."""
         runs = [got for _, got in self.floors]
-        if not runs or figure == CLIENT_CPU_PER_GB:
+        if not runs:
             return None
         if figure.endswith(THROUGHPUT):
             return max(runs, key=lambda got: got[THROUGHPUT])[figure]
         return (max if figure == SUSTAINED else min)(got[figure] for got in runs)
 
-    def ratio(self, figure: str, relative_to: str | None, linger_ms: float = 0) -> float | None:
+    def ratio(self, figure: str, relative_to: str | None) -> float | None:
         weir = self.median("weir", figure)
         divisor = self.median(relative_to, figure) if relative_to else 1
-        return weir / (divisor + linger_ms) if weir is not None and divisor else None
+        return weir / divisor if weir is not None and divisor else None
 
 
 def save(path: pathlib.Path, options: dict[str, object], results: list[Result]) -> None:
@@ -112,10 +110,10 @@ def _spread(values: list[float]) -> str:
 
 
 def _aim_cell(result: Result, aim: Aim) -> str:
-    value = result.ratio(aim.figure, aim.relative_to, aim.linger_ms)
+    value = result.ratio(aim.figure, aim.relative_to)
     text = str(aim)
     if aim.relative_to == "floor":
-        text += " × (floor + linger)" if aim.linger_ms else " × floor"
+        text += " × floor"
         text += f" (is {number(value)})" if value else ""
     elif aim.relative_to is None:
         text = f"Weir {text}"

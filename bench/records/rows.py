@@ -44,7 +44,7 @@ class Row:
             return ()
         return (
             (Aim(THROUGHPUT, at_least=self.librdkafka_ratio_min),)
-            if self.has_lean_client and client != "lean"
+            if self.has_lean_client and client != "lean" and not self.is_weir_only
             else self.aims
         )
 
@@ -94,7 +94,7 @@ def steady(name: str, nodes: int, traffic: Traffic, *aims: Aim) -> Row:
         nodes,
         lambda on: everyday.steady(on, traffic),
         steady_figure=CPU_PER_RECORD,
-        floors=floor.FLUSHED if traffic.weir_flushes else floor.BUFFERED,
+        floors=floor.journaled(traffic.partitions) if traffic.weir_flushes else floor.BUFFERED,
         aims=aims,
         needs_kafka_client=True,
     )
@@ -174,9 +174,9 @@ ROWS = [
         1,
         Rounds.read,
         steady_figure=THROUGHPUT,
+        has_lean_client=True,
         floors=floor.VERIFYING,
         is_weir_only=True,
-        fixed_client="lean",
     ),
     Row(
         "first replay of recent records, one node",
@@ -259,13 +259,13 @@ ROWS = [
         Aim(P50, at_most=0.06),
         Aim(P99, at_most=0.06),
         Aim(CPU_PER_RECORD, at_most=1.2, relative_to="floor"),
-        Aim(P99, at_most=1.25, relative_to="floor", linger_ms=Traffic.linger_ms),
+        Aim(P99, at_most=1.25, relative_to="floor"),
     ),
     Row(
         "sweep: three nodes, 100 partitions, a consumer group",
         3,
         everyday.sweep,
-        floors=floor.FLUSHED[1:],
+        floors=floor.journaled(100)[1:],
         aims=(
             Aim(everyday.HIGHEST_RATE, at_least=4),
             Aim(everyday.HIGHEST_RATE, at_least=0.85, relative_to="floor"),
@@ -277,7 +277,7 @@ ROWS = [
         "cost of one record: three nodes, 500/s, linger.ms=0",
         3,
         lambda on: everyday.cost(on, dataclasses.replace(SINGLE_RECORDS, rate=500)),
-        floors=floor.FLUSHED[1:],
+        floors=floor.journaled(6)[1:],
         is_run_once=True,
         needs_kafka_client=True,
         is_default=False,
@@ -285,7 +285,7 @@ ROWS = [
     latency(
         "latency at 2,000/s, three nodes, both flushing",
         lambda on: on.pace(6, flushes=True),
-        floor.FLUSHED,
+        floor.journaled(6),
         is_default=False,
     ),
     Row(

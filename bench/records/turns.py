@@ -95,7 +95,7 @@ class Turns:
                 )
                 try:
                     on = rounds_on(program, self.options)
-                    on.client = "lean"
+                    on.client = self.result.client
                     self.result.floors.append((variant, self._floor_figures(on)))
                 finally:
                     program.stop()
