@@ -6,6 +6,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <thread>
+#include <utility>
+
 namespace weir::bench {
 namespace {
 
@@ -28,10 +31,24 @@ std::span<char> AlignedBuffer::Part(size_t position, size_t size) {
   return {bytes_.get() + position, size};
 }
 
-LogFile::LogFile(const std::string& path_prefix, const WritePolicy& policy) : policy_(policy) {
-  std::string path = path_prefix + "-XXXXXX";
-  fd_ = mkostemp(path.data(), policy_.is_direct ? O_DIRECT : 0);
-  PCHECK(fd_ >= 0) << path;
+LogFile::LogFile(std::string path_prefix, const WritePolicy& policy)
+    : path_prefix_(std::move(path_prefix)), policy_(policy) {
+  Create();
+}
+
+void LogFile::Create() {
+  path_ = path_prefix_ + "-XXXXXX";
+  fd_ = mkostemp(path_.data(), policy_.is_direct ? O_DIRECT : 0);
+  PCHECK(fd_ >= 0) << path_;
+  allocated_ = 0;
+}
+
+void LogFile::Wrap() {
+  end_ = 0;
+  if (!policy_.replaces_files) return;
+  close(fd_);
+  std::thread([path = path_] { unlink(path.c_str()); }).detach();
+  Create();
 }
 
 LogFile::~LogFile() { close(fd_); }
@@ -44,8 +61,8 @@ void LogFile::Append(AlignedBuffer& buffer, size_t size) {
   }
   PCHECK(pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(end_)) == std::ssize(bytes));
   end_ += bytes.size();
-  if (policy_.wrap_bytes > 0 && end_ >= policy_.wrap_bytes) end_ = 0;
   if (policy_.syncs) PCHECK(fdatasync(fd_) == 0);
+  if (policy_.wrap_bytes > 0 && end_ >= policy_.wrap_bytes) Wrap();
 }
 
 std::string_view LogFile::Read(size_t position, size_t size, AlignedBuffer& buffer) const {

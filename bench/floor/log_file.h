@@ -15,8 +15,10 @@ namespace weir::bench {
 struct WritePolicy {
   bool is_direct = false;
   bool syncs = false;
-  // A file of this size is overwritten from its start, and can no longer be read. 0: never.
+  // A file of this size is overwritten from its start. 0: never.
   size_t wrap_bytes = 0;
+  // It is deleted in the background instead, and a new one begins. Nobody may read those.
+  bool replaces_files = false;
 };
 
 // Aligned for O_DIRECT, and backed by huge pages where the kernel allows it.
@@ -33,7 +35,7 @@ class AlignedBuffer {
 
 class LogFile {
  public:
-  LogFile(const std::string& path_prefix, const WritePolicy& policy);
+  LogFile(std::string path_prefix, const WritePolicy& policy);
   ~LogFile();
   LogFile(const LogFile&) = delete;
   LogFile& operator=(const LogFile&) = delete;
@@ -46,8 +48,13 @@ class LogFile {
   std::string_view Read(size_t position, size_t size, AlignedBuffer& buffer) const;
 
  private:
+  void Create();
+  void Wrap();
+
+  const std::string path_prefix_;
   const WritePolicy policy_;
-  int fd_;
+  std::string path_;
+  int fd_ = -1;
   size_t end_ = 0;
   size_t allocated_ = 0;
 };

@@ -19,9 +19,12 @@ DEFINE_uint32(nodes, 1, "Listeners on loopback. A leader forwards each batch to 
 DEFINE_int32(partitions, 1, "The number of partitions of every topic.");
 DEFINE_bool(direct, false, "Bypass the page cache with O_DIRECT.");
 DEFINE_bool(sync, false, "Sync every write before its response.");
-DEFINE_uint64(wrap_bytes, 0, "Reuse each file at this size. Consumers need --serve_from_memory.");
+DEFINE_uint64(wrap_bytes, 0, "Reuse each file at this size. Consumers must keep up.");
 DEFINE_bool(verify_reads, false, "Send a batch from memory, after verifying its checksum there.");
 DEFINE_bool(serve_from_memory, false, "Keep a copy of every batch for consumers.");
+DEFINE_uint64(segment_bytes, 0,
+              "Also append to a log for each replica, and keep one full segment.");
+DEFINE_bool(replace_files, false, "At --wrap_bytes, delete a file and begin a new one.");
 DEFINE_string(tls_cert, "", "Serve TLS with this certificate, on one node only. Empty: no TLS.");
 DEFINE_string(tls_key, "", "The key of that certificate.");
 
@@ -35,12 +38,15 @@ void AcceptForever(Socket& listener, const FloorConfig& config, BatchIndex& inde
 void RunFloor() {
   CHECK(!FLAGS_data.empty()) << "--data is needed";
   CHECK(FLAGS_nodes > 0 && FLAGS_partitions > 0) << "--nodes and --partitions must be at least 1";
-  FloorConfig config{
-      .directory = FLAGS_data,
-      .partitions = FLAGS_partitions,
-      .policy = {.is_direct = FLAGS_direct, .syncs = FLAGS_sync, .wrap_bytes = FLAGS_wrap_bytes},
-      .verifies_reads = FLAGS_verify_reads,
-      .serves_from_memory = FLAGS_serve_from_memory};
+  FloorConfig config{.directory = FLAGS_data,
+                     .partitions = FLAGS_partitions,
+                     .policy = {.is_direct = FLAGS_direct,
+                                .syncs = FLAGS_sync,
+                                .wrap_bytes = FLAGS_wrap_bytes,
+                                .replaces_files = FLAGS_replace_files},
+                     .verifies_reads = FLAGS_verify_reads,
+                     .serves_from_memory = FLAGS_serve_from_memory};
+  if (FLAGS_segment_bytes > 0) config.logs = std::make_shared<PartitionLogs>(FLAGS_segment_bytes);
   if (!FLAGS_tls_cert.empty()) {
     CHECK_EQ(FLAGS_nodes, 1u) << "--tls_cert needs --nodes=1";
     config.tls = {FLAGS_tls_cert, FLAGS_tls_key};

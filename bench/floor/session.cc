@@ -91,13 +91,15 @@ class Session {
       ends_.emplace_back(request.partition, base_offset + header.count);
       Forward(request);
     }
+    if (config_.logs) unlogged_.push_back(request);
     responses_ += EncodeProduceResponse(request, base_offset);
     correlation_ids_.push_back(request.correlation_id);
   }
 
   void Open(const Request& first) {
-    file_ =
-        std::make_shared<LogFile>(config_.directory + "/" + first.partition.topic, config_.policy);
+    const std::string path = config_.directory + "/" + first.partition.topic;
+    logs_path_ = path + "-" + std::to_string(socket_.local_address().port) + "-";
+    file_ = std::make_shared<LogFile>(path, config_.policy);
     if (first.acks == kAcksOfCopy) return;
     for (const Address& node : config_.nodes) {
       if (node != socket_.local_address()) followers_.push_back(Socket::Connect(node));
@@ -135,6 +137,10 @@ class Session {
     socket_.Send(responses_);
     responses_.clear();
     correlation_ids_.clear();
+    // The journal has the batches, so no response waits for this.
+    for (const Request& request : std::exchange(unlogged_, {})) {
+      config_.logs->Append(logs_path_ + std::to_string(request.partition.index), request.batch);
+    }
   }
 
   void Fetch(const ReceivedRequest& request) {
@@ -168,6 +174,7 @@ class Session {
   const FloorConfig& config_;
   BatchIndex& index_;
   std::shared_ptr<LogFile> file_;
+  std::string logs_path_;
   std::vector<Socket> followers_;
   std::vector<char> follower_response_;
 
@@ -176,6 +183,7 @@ class Session {
   size_t buffered_ = 0;
   std::string responses_;
   std::string for_followers_;
+  std::vector<Request> unlogged_;
   std::vector<int32_t> correlation_ids_;
   std::vector<std::pair<PartitionName, Offset>> ends_;
 };

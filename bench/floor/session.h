@@ -3,12 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "bench/floor/batch_index.h"
 #include "bench/floor/log_file.h"
+#include "bench/floor/partition_logs.h"
 #include "bench/lean/socket.h"
 
 namespace weir::bench {
@@ -22,6 +24,8 @@ struct FloorConfig {
   WritePolicy policy;
   bool verifies_reads = false;
   bool serves_from_memory = false;
+  // May be null.
+  std::shared_ptr<PartitionLogs> logs;
   std::optional<ServerCertificate> tls;
 };
 

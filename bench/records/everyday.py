@@ -80,7 +80,7 @@ def _load(on: Rounds, topic: str, traffic: Traffic, seconds: float) -> Figures:
 
 def steady(on: Rounds, traffic: Traffic) -> Figures:
     with _topic(on, traffic) as topic:
-        if not isinstance(on.cluster, Floor):
+        if not isinstance(on.cluster, Floor) or on.cluster.variant.segment_bytes:
             _fill_until_retention(on, topic, traffic)
         got = _load(on, topic, traffic, 2 * on.seconds)
     return {

@@ -18,9 +18,12 @@ class Variant:
     verifies_reads: bool = False
     serves_from_memory: bool = False
     partitions: int | None = None
+    segment_bytes: int = 0
+    replaces_files: bool = False
 
 
 BUFFERED = (Variant(is_direct=False),)
+BUFFERED_FOR_LONG = (Variant(is_direct=False, wrap_bytes=64 << 20),)
 VERIFYING = (Variant(is_direct=False, verifies_reads=True),)
 UNSYNCED = (Variant(is_direct=False), Variant(is_direct=True))
 FLUSHED = (Variant(is_direct=False, syncs=True), Variant(is_direct=True, syncs=True))
@@ -50,6 +53,7 @@ class Floor(clusters.Brokers):
     ) -> None:
         self.dir = folder
         self.nodes = nodes
+        self.variant = variant
         self.partitions = variant.partitions or clusters.usual_partitions(nodes)
         command = [
             str(build / "bench" / "floor" / "floor"),
@@ -61,6 +65,8 @@ class Floor(clusters.Brokers):
             f"--wrap_bytes={variant.wrap_bytes}",
             f"--verify_reads={variant.verifies_reads}",
             f"--serve_from_memory={variant.serves_from_memory}",
+            f"--segment_bytes={variant.segment_bytes}",
+            f"--replace_files={variant.replaces_files}",
             *flags,
         ]
         self.child = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
@@ -82,7 +88,7 @@ class Floor(clusters.Brokers):
 
     def delete(self, topic: str) -> None:
         for path in self.paths_of(topic):
-            path.unlink()
+            path.unlink(missing_ok=True)
 
     def paths_of(self, topic: str) -> list[pathlib.Path]:
         return list(self.dir.glob(f"{topic}-*"))

@@ -2,6 +2,7 @@
 """The rows of records.py: what each runs, its floor and its aims."""
 
 import dataclasses
+import re
 from collections.abc import Callable
 
 import everyday
@@ -94,7 +95,9 @@ def steady(name: str, nodes: int, traffic: Traffic, *aims: Aim) -> Row:
         nodes,
         lambda on: everyday.steady(on, traffic),
         steady_figure=CPU_PER_RECORD,
-        floors=floor.journaled(traffic.partitions) if traffic.weir_flushes else floor.BUFFERED,
+        floors=(
+            floor.journaled(traffic.partitions) if traffic.weir_flushes else floor.BUFFERED_FOR_LONG
+        ),
         aims=aims,
         needs_kafka_client=True,
     )
@@ -118,6 +121,24 @@ def perf_test(record_bytes: int, records: int) -> Row:
         steady_figure=long_rounds.RECORD_RATE,
         aims=(Aim(long_rounds.RECORD_RATE, at_least=1),),
         fixed_client="java",
+    )
+
+
+def with_retention(row: Row) -> Row:
+    """The same load beside a floor that also creates and deletes segments, with direct I/O."""
+    plain = row.floors[-1]
+    variant = (
+        dataclasses.replace(plain, segment_bytes=Traffic(0, plain.partitions).segment_bytes)
+        if plain.partitions
+        else dataclasses.replace(plain, replaces_files=True)
+    )
+    return dataclasses.replace(
+        row,
+        name=f"a floor with retention, {row.name}",
+        floors=(variant,),
+        aims=(),
+        is_weir_only=True,
+        is_default=False,
     )
 
 
@@ -314,4 +335,5 @@ ROWS = [
         is_default=False,
     ),
 ]
+ROWS += [with_retention(row) for row in ROWS if re.search("sustained|100 partitions", row.name)]
 SOAK = Row("soak", 3, Rounds.soak, is_run_once=True)
