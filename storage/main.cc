@@ -16,8 +16,8 @@
 #include "common/flags/flags.h"
 #include "common/flags/paths.h"
 #include "common/flags/values.h"
+#include "common/host/posix/bucket/bucket.h"
 #include "common/host/posix/outbound/posix_outbound.h"
-#include "common/host/posix/s3/bucket.h"
 #include "common/host/posix/service.h"
 #include "common/host/sleep.h"
 #include "common/identity/data_folders.h"
@@ -460,21 +460,21 @@ weir::host::Task<void> TellWhetherFound(weir::host::Host host,
   }
 }
 
-weir::Result<std::optional<weir::s3::BucketConfig>> BucketFromFlags() {
-  return weir::s3::ReadBucketFlags({.bucket = FLAGS_bucket,
-                                    .endpoint = FLAGS_bucket_endpoint,
-                                    .region = FLAGS_bucket_region,
-                                    .addressing = FLAGS_bucket_addressing,
-                                    .credentials = FLAGS_bucket_credentials,
-                                    .ca = FLAGS_bucket_ca});
+weir::Result<std::optional<weir::cloud::BucketConfig>> BucketFromFlags() {
+  return weir::cloud::ReadBucketFlags({.bucket = FLAGS_bucket,
+                                       .endpoint = FLAGS_bucket_endpoint,
+                                       .region = FLAGS_bucket_region,
+                                       .addressing = FLAGS_bucket_addressing,
+                                       .credentials = FLAGS_bucket_credentials,
+                                       .ca = FLAGS_bucket_ca});
 }
 
 // Gives each host a store, if the node has a bucket.
-std::unique_ptr<weir::s3::Bucket> OpenBucket(const std::optional<weir::s3::BucketConfig>& config,
-                                             std::vector<weir::host::Host>& hosts) {
+std::unique_ptr<weir::cloud::Bucket> OpenBucket(
+    const std::optional<weir::cloud::BucketConfig>& config, std::vector<weir::host::Host>& hosts) {
   if (!config) return nullptr;
   LOG(INFO) << "tiered storage uses " << config->Location() << " at " << config->endpoint.Origin();
-  auto bucket = std::make_unique<weir::s3::Bucket>(*config);
+  auto bucket = std::make_unique<weir::cloud::Bucket>(*config);
   for (weir::host::Host& host : hosts) host.objects = &bucket->StoreFor(host.strand);
   return bucket;
 }
@@ -524,7 +524,7 @@ int Run(const weir::flags::Loaded& loaded) {
   config->descriptors.has_internal_tls =
       settings->security.tls.internal_mode != weir::security::InternalTls::kOff;
   if (*bucket_config)
-    config->descriptors.bucket_connections = weir::s3::ClientLimits().connections();
+    config->descriptors.bucket_connections = weir::cloud::ClientLimits().connections();
 
   std::vector<weir::storage::NodeFolder> data;
   for (const auto& folder : process.folders()) {

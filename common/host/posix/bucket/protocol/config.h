@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+// Where a bucket is and where its credentials come from, as the --bucket flags say. Parsing reads
+// no file and connects to nothing.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "common/base/error.h"
+#include "common/host/posix/bucket/protocol/credentials.h"
+#include "common/http/url.h"
+
+namespace weir::cloud {
+
+enum class Addressing : uint8_t { kPath, kVirtualHost };
+
+// A file, or a directory with a file for each value.
+struct CredentialsFile {
+  std::string path;
+  std::string profile = {};
+};
+
+struct WebIdentity {
+  std::string sts_url;
+  std::string role_arn;
+  std::string session_name;
+  std::string token_file;
+};
+
+// The endpoint of ECS or of EKS Pod Identity.
+struct ContainerEndpoint {
+  std::string url;
+  // The Authorization header, or a file that holds it. Both may be empty.
+  std::string token = {};
+  std::string token_file = {};
+};
+
+// IMDSv2.
+struct InstanceEndpoint {
+  std::string origin;
+};
+
+using CredentialSource =
+    std::variant<Credentials, CredentialsFile, WebIdentity, ContainerEndpoint, InstanceEndpoint>;
+
+struct BucketConfig {
+  std::string name;
+  // Empty, or ends with '/'.
+  std::string prefix;
+  std::string region;
+  http::BaseUrl endpoint;
+  Addressing addressing = Addressing::kPath;
+  CredentialSource credentials;
+  // A PEM file of the authorities to trust. Empty: the system's.
+  std::string ca_file = {};
+
+  // As in "s3://name/prefix".
+  std::string Location() const;
+};
+
+// The values of --bucket, --bucket_endpoint and so on.
+struct BucketFlags {
+  std::string bucket = {};
+  std::string endpoint = {};
+  std::string region = {};
+  std::string addressing = {};
+  std::string credentials = {};
+  std::string ca = {};
+};
+
+// Returns the value of an environment variable, which is empty if it is not set.
+using Environment = std::function<std::string(const char* name)>;
+
+// Returns nothing if no flag is set. An error names the flag, and never quotes a possible secret.
+Result<std::optional<BucketConfig>> ParseBucketFlags(const BucketFlags& flags,
+                                                     const Environment& environment);
+
+}  // namespace weir::cloud

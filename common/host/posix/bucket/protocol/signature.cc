@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "common/host/posix/bucket/protocol/signature.h"
+
+#include <array>
+#include <ctime>
+#include <utility>
+
+#include "common/http/url.h"
+#include "common/security/sasl/scram_keys.h"
+#include "common/text/hex.h"
+
+namespace weir::cloud {
+namespace {
+
+constexpr auto kSha256 = security::ScramMechanism::kSha256;
+
+std::string Sha256Hex(std::string_view text) { return LowerHex(security::Hash(kSha256, text)); }
+
+// As in 20130524T000000Z.
+std::string BasicTime(WallTime time) {
+  const std::time_t seconds = time.ms / 1000;
+  std::tm parts{};
+  gmtime_r(&seconds, &parts);
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", &parts)};
+}
+
+}  // namespace
+
+std::string EncodePath(std::string_view path) {
+  std::string encoded;
+  for (const char& c : path) encoded += c == '/' ? "/" : http::PercentEncoded({&c, 1});
+  return encoded;
+}
+
+std::string EncodeQuery(const std::map<std::string, std::string>& parameters) {
+  std::map<std::string, std::string> encoded;
+  for (const auto& [name, value] : parameters) {
+    encoded[http::PercentEncoded(name)] = http::PercentEncoded(value);
+  }
+  std::string query;
+  for (const auto& [name, value] : encoded)
+    query += (query.empty() ? "" : "&") + name + "=" + value;
+  return query;
+}
+
+Headers Sign(RequestToSign request, const Credentials& credentials, const std::string& region,
+             WallTime now) {
+  Headers& headers = request.headers;
+  const std::string time = BasicTime(now);
+  const std::string day = time.substr(0, time.find('T'));
+  headers["x-amz-date"] = time;
+  headers.emplace("x-amz-content-sha256", Sha256Hex(""));
+  if (!credentials.session_token.empty()) {
+    headers["x-amz-security-token"] = credentials.session_token;
+  }
+
+  std::string canonical = request.method + "\n" + request.path + "\n" + request.query + "\n";
+  std::string names;
+  for (const auto& [name, value] : headers) {
+    canonical += name + ":" + value + "\n";
+    names += (names.empty() ? "" : ";") + name;
+  }
+  canonical += "\n" + names + "\n" + headers["x-amz-content-sha256"];
+
+  std::string key = "AWS4" + credentials.secret_access_key;
+  for (const std::string& part : std::array<std::string, 4>{day, region, "s3", "aws4_request"}) {
+    key = security::Hmac(kSha256, key, part);
+  }
+  const std::string scope = day + "/" + region + "/s3/aws4_request";
+  const std::string text = "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + Sha256Hex(canonical);
+  headers["authorization"] = "AWS4-HMAC-SHA256 Credential=" + credentials.access_key_id + "/" +
+                             scope + ", SignedHeaders=" + names +
+                             ", Signature=" + LowerHex(security::Hmac(kSha256, key, text));
+  return std::move(headers);
+}
+
+}  // namespace weir::cloud
