@@ -6,6 +6,7 @@
 
 #include "common/flags/paths.h"
 #include "common/flags/values.h"
+#include "common/host/posix/bucket/bucket_flags.h"
 #include "common/host/posix/bucket/credential_source.h"
 #include "common/host/posix/download/download.h"
 

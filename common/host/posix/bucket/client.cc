@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "common/host/posix/bucket/protocol/store_api.h"
 
 namespace weir::cloud {
 namespace {
@@ -95,7 +96,7 @@ void Client::Send(Call call, const Credentials& credentials) {
   if (call.attempts++ == 0) call.started_at = clock_.Now();
   --LaneOf(call.operation).idle_connections;
   HttpRequest request =
-      RequestFor(call.operation, bucket_, credentials, checksum_, clock_.WallNow());
+      bucket_.api->RequestFor(call.operation, bucket_, credentials, checksum_, clock_.WallNow());
   http_.Start(std::move(request), [this, call = std::move(call), credentials,
                                    checksum = checksum_](Result<HttpResponse> response) mutable {
     ++LaneOf(call.operation).idle_connections;

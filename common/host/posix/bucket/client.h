@@ -87,7 +87,7 @@ class Client {
   std::multimap<Instant, Call> retries_;
   RetryPolicy retry_policy_;
   Instant next_retry_warning_;
-  UploadChecksum checksum_ = UploadChecksum::kCrc32c;
+  UploadChecksum checksum_ = bucket_.checksum;
 
   HttpClient http_;
   CredentialProvider credentials_;

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "common/flags/values.h"
-#include "common/host/posix/bucket/protocol/signature.h"
 #include "common/host/posix/bucket/protocol/xml.h"
+#include "common/host/posix/bucket/s3/access_keys.h"
 #include "common/host/posix/download/download.h"
 
 namespace weir::cloud {
@@ -35,13 +35,13 @@ Result<Credentials> ReadSecretDirectory(const std::filesystem::path& path) {
   std::filesystem::directory_iterator entry(error ? path : version, error);
   for (; !error && entry != std::filesystem::directory_iterator(); entry.increment(error)) {
     const std::string name = entry->path().filename();
-    if (!IsCredentialName(name)) continue;
+    if (!s3::IsCredentialName(name)) continue;
     const auto value = ReadSecretFile(entry->path());
     if (!value) return std::unexpected(value.error());
     values.emplace_back(name, *value);
   }
   if (error) return Fail(Error::Kind::kIo, path.string() + ": " + error.message());
-  return From(path, CredentialsFrom(values));
+  return From(path, s3::CredentialsFrom(values));
 }
 
 // Returns the body of a successful response. `secret` is what the request carries.
@@ -71,7 +71,7 @@ Result<Credentials> Load(const CredentialsFile& file, const SendRequest& /*send*
   if (std::filesystem::is_directory(file.path, ignored)) return ReadSecretDirectory(file.path);
   const auto text = ReadSecretFile(file.path);
   if (!text) return std::unexpected(text.error());
-  return From(file.path, ParseCredentials(*text, file.profile));
+  return From(file.path, s3::ParseCredentials(*text, file.profile));
 }
 
 Result<Credentials> Load(const WebIdentity& identity, const SendRequest& send) {
@@ -90,7 +90,7 @@ Result<Credentials> Load(const WebIdentity& identity, const SendRequest& send) {
                            .body = {Bytes::FromString(form)}},
                           *token);
   return From("assuming the role " + identity.role_arn,
-              body ? ParseStsResponse(*body) : std::unexpected(body.error()));
+              body ? s3::ParseStsResponse(*body) : std::unexpected(body.error()));
 }
 
 Result<Credentials> Load(const ContainerEndpoint& endpoint, const SendRequest& send) {
@@ -102,7 +102,7 @@ Result<Credentials> Load(const ContainerEndpoint& endpoint, const SendRequest& s
   if (!token->empty()) request.headers["authorization"] = *token;
   const auto body = Fetch(send, std::move(request), *token);
   return From("the container's credentials endpoint",
-              body ? ParseCredentials(*body) : std::unexpected(body.error()));
+              body ? s3::ParseCredentials(*body) : std::unexpected(body.error()));
 }
 
 Result<Credentials> Load(const InstanceEndpoint& endpoint, const SendRequest& send) {
@@ -129,7 +129,7 @@ Result<Credentials> Load(const InstanceEndpoint& endpoint, const SendRequest& se
   }
   const auto body = get(*role);
   return From("the instance's role " + Sanitized(*role, {}),
-              body ? ParseCredentials(*body) : std::unexpected(body.error()));
+              body ? s3::ParseCredentials(*body) : std::unexpected(body.error()));
 }
 
 }  // namespace

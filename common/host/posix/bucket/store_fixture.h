@@ -15,6 +15,7 @@
 
 #include "common/host/contract/object_store_contract.h"
 #include "common/host/posix/bucket/bucket.h"
+#include "common/host/posix/bucket/s3/api.h"
 #include "common/host/posix/event_loop.h"
 
 namespace weir::cloud {
@@ -25,7 +26,8 @@ inline constexpr ClientLimits kImpatient = {.first_retry_delay = std::chrono::mi
 inline BucketConfig BucketAt(const std::string& endpoint,
                              CredentialSource credentials = Credentials{"weirtest",
                                                                         "weirtest-secret"}) {
-  return {.name = "weir",
+  return {.api = &s3::Api(),
+          .name = "weir",
           .region = "us-east-1",
           .endpoint = http::ParseBaseUrl(endpoint).value(),
           .credentials = std::move(credentials)};

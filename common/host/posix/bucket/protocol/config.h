@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where a bucket is and where its credentials come from, as the --bucket flags say. Parsing reads
-// no file and connects to nothing.
+// Where a bucket is and where its credentials come from, as the --bucket flags say.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +15,10 @@
 namespace weir::cloud {
 
 enum class Addressing : uint8_t { kPath, kVirtualHost };
+
+// What the store checks an upload against. The signature does not cover the content, because
+// SHA-256 costs ten times as much as CRC-32C. MD5 is for stores that do not know CRC-32C.
+enum class UploadChecksum : uint8_t { kCrc32c, kMd5 };
 
 // A file, or a directory with a file for each value.
 struct CredentialsFile {
@@ -46,7 +49,10 @@ struct InstanceEndpoint {
 using CredentialSource =
     std::variant<Credentials, CredentialsFile, WebIdentity, ContainerEndpoint, InstanceEndpoint>;
 
+class StoreApi;
+
 struct BucketConfig {
+  const StoreApi* api = nullptr;
   std::string name;
   // Empty, or ends with '/'.
   std::string prefix;
@@ -56,6 +62,8 @@ struct BucketConfig {
   CredentialSource credentials;
   // A PEM file of the authorities to trust. Empty: the system's.
   std::string ca_file = {};
+  // Until the store shows that it does not know this one.
+  UploadChecksum checksum = UploadChecksum::kCrc32c;
 
   // As in "s3://name/prefix".
   std::string Location() const;
@@ -73,9 +81,5 @@ struct BucketFlags {
 
 // Returns the value of an environment variable, which is empty if it is not set.
 using Environment = std::function<std::string(const char* name)>;
-
-// Returns nothing if no flag is set. An error names the flag, and never quotes a possible secret.
-Result<std::optional<BucketConfig>> ParseBucketFlags(const BucketFlags& flags,
-                                                     const Environment& environment);
 
 }  // namespace weir::cloud

@@ -2,43 +2,22 @@
 #include "common/host/posix/bucket/protocol/credentials.h"
 
 #include <algorithm>
-#include <cctype>
-#include <ctime>
-#include <map>
-#include <nlohmann/json.hpp>
 #include <ranges>
-
 #include "common/base/excerpt.h"
 #include "common/flags/values.h"
-#include "common/host/posix/bucket/protocol/xml.h"
 
 namespace weir::cloud {
-namespace {
 
-constexpr size_t kQuotedBytesMax = 300;
-
-enum class CredentialField : uint8_t { kKeyId, kSecret, kToken, kExpiration };
-
-std::optional<CredentialField> FieldNamed(std::string_view name) {
-  using enum CredentialField;
-  static const std::map<std::string, CredentialField> kFields = {
-      {"accesskeyid", kKeyId},    {"accesskey", kKeyId}, {"secretaccesskey", kSecret},
-      {"secretkey", kSecret},     {"token", kToken},     {"sessiontoken", kToken},
-      {"expiration", kExpiration}};
-  std::string plain;
-  for (const unsigned char c : name) {
-    if (std::isalnum(c) != 0) plain += static_cast<char>(std::tolower(c));
+Result<void> SkipByteOrderMark(std::string_view& text) {
+  if (text.starts_with("\xFF\xFE")) {
+    return Fail(Error::Kind::kInvalid, "it is encoded as UTF-16; save it as UTF-8");
   }
-  const auto field = kFields.find(plain.starts_with("aws") ? plain.substr(3) : plain);
-  return field == kFields.end() ? std::nullopt : std::optional(field->second);
+  text = WithoutPrefix(text, "\xEF\xBB\xBF");
+  return {};
 }
 
-// As in 2026-01-31T12:00:00Z. Fractions of a second are dropped.
-std::optional<WallTime> ParseUtcTime(const std::string& text) {
-  std::tm parts{};
-  if (!text.ends_with('Z') && !text.ends_with("+00:00")) return std::nullopt;
-  if (strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts) == nullptr) return std::nullopt;
-  return WallTime{int64_t{timegm(&parts)} * 1000};
+std::string_view WithoutPrefix(std::string_view text, std::string_view prefix) {
+  return text.starts_with(prefix) ? text.substr(prefix.size()) : text;
 }
 
 std::vector<std::string> LinesOf(std::string_view text) {
@@ -50,111 +29,8 @@ std::vector<std::string> LinesOf(std::string_view text) {
   return lines;
 }
 
-Result<NamedValues> ValuesOfJson(std::string_view text) {
-  const auto document = nlohmann::json::parse(text, nullptr, false);
-  if (!document.is_object()) return Fail(Error::Kind::kInvalid, "it is not valid JSON");
-  // The AWS CLI wraps the keys in an object.
-  const nlohmann::json* keys = &document;
-  for (const char* name : {"AccessKey", "Credentials"}) {
-    if (document.contains(name) && document[name].is_object()) keys = &document[name];
-  }
-  NamedValues values;
-  for (auto member = keys->begin(); member != keys->end(); ++member) {
-    if (member->is_string()) values.emplace_back(member.key(), member->get<std::string>());
-  }
-  return values;
-}
-
-std::optional<NamedValues> ValuesOfCsv(const std::vector<std::string>& lines) {
-  if (lines.size() < 2 || !lines[0].contains(',')) return std::nullopt;
-  const std::vector<std::string> names = flags::SplitAtCommas(lines[0]);
-  const std::vector<std::string> row = flags::SplitAtCommas(lines[1]);
-  if (names.size() != row.size() || std::ranges::none_of(names, IsCredentialName)) {
-    return std::nullopt;
-  }
-  NamedValues values;
-  for (size_t i = 0; i < names.size(); ++i) values.emplace_back(names[i], row[i]);
-  return values;
-}
-
-std::string_view WithoutPrefix(std::string_view text, std::string_view prefix) {
-  return text.starts_with(prefix) ? text.substr(prefix.size()) : text;
-}
-
-Result<NamedValues> ValuesOfProfile(const std::vector<std::string>& lines,
-                                    const std::string& wanted) {
-  std::map<std::string, NamedValues> profiles;
-  std::string profile = "default";
-  for (const std::string_view line : lines) {
-    if (line.starts_with('[') && line.contains(']')) {
-      profile = flags::Unquoted(WithoutPrefix(line.substr(1, line.find(']') - 1), "profile "));
-      profile = Sanitized(profile, {});
-    } else if (const size_t at = line.find_first_of("=:"); at != std::string_view::npos) {
-      const std::string_view name = WithoutPrefix(line.substr(0, at), "export ");
-      if (IsCredentialName(name)) profiles[profile].emplace_back(name, line.substr(at + 1));
-    }
-  }
-  if (profiles.empty()) return NamedValues();
-  if (wanted.empty() && profiles.size() == 1) return profiles.begin()->second;
-  const std::string name = wanted.empty() ? "default" : wanted;
-  if (profiles.contains(name)) return profiles[name];
-  std::string names;
-  for (const auto& [each, values] : profiles) names += (names.empty() ? "" : ", ") + each;
-  return Fail(Error::Kind::kInvalid,
-              "it has no keys for the profile '" + name +
-                  "'; write file:PATH#PROFILE with one of: " + Excerpt(names, kQuotedBytesMax));
-}
-
-}  // namespace
-
-bool IsCredentialName(std::string_view name) { return FieldNamed(name).has_value(); }
-
 bool IsPrintableWord(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
-}
-
-Result<Credentials> CredentialsFrom(const NamedValues& values) {
-  using enum CredentialField;
-  std::map<CredentialField, std::string> fields;
-  for (const auto& [name, value] : values) {
-    if (const auto field = FieldNamed(name)) fields[*field] = flags::Unquoted(value);
-  }
-  if (fields[kKeyId].empty() || fields[kSecret].empty()) {
-    return Fail(Error::Kind::kInvalid,
-                std::string("it has no ") + (fields[kKeyId].empty() ? "access key id" : "secret") +
-                    "; set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-  }
-  if (!IsPrintableWord(fields[kKeyId]) || !IsPrintableWord(fields[kToken])) {
-    return Fail(Error::Kind::kInvalid,
-                "its access key id or session token contains a blank or a special character; "
-                "write the value alone, on one line");
-  }
-  return Credentials{fields[kKeyId], fields[kSecret], fields[kToken],
-                     ParseUtcTime(fields[kExpiration])};
-}
-
-Result<Credentials> ParseCredentials(std::string_view text, const std::string& profile) {
-  if (text.starts_with("\xFF\xFE")) {
-    return Fail(Error::Kind::kInvalid, "it is encoded as UTF-16; save it as UTF-8");
-  }
-  text = WithoutPrefix(text, "\xEF\xBB\xBF");
-  const std::vector<std::string> lines = LinesOf(text);
-  if (!lines.empty() && lines[0].starts_with('{')) {
-    const auto values = ValuesOfJson(text);
-    return values ? CredentialsFrom(*values) : std::unexpected(values.error());
-  }
-  if (const auto values = ValuesOfCsv(lines)) return CredentialsFrom(*values);
-  const auto values = ValuesOfProfile(lines, profile);
-  return values ? CredentialsFrom(*values) : std::unexpected(values.error());
-}
-
-Result<Credentials> ParseStsResponse(std::string_view xml) {
-  const XmlElement root = ParseXml(xml).value_or(XmlElement());
-  NamedValues values;
-  for (const XmlElement& field : root["AssumeRoleWithWebIdentityResult"]["Credentials"].children) {
-    values.emplace_back(field.name, field.text);
-  }
-  return CredentialsFrom(values);
 }
 
 std::string Sanitized(std::string text, const std::vector<std::string>& secrets) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Access keys, and the formats in which files and services provide them. No error quotes its input.
+// What authorizes a bucket's requests, and how to read text that may contain it.
 #pragma once
 
 #include <optional>
@@ -23,17 +23,13 @@ struct Credentials {
 
 using NamedValues = std::vector<std::pair<std::string, std::string>>;
 
-// Whether CredentialsFrom uses a value of this name. Case, punctuation and a leading "aws" do not
-// matter, so AWS_ACCESS_KEY_ID and AccessKeyId are the same.
-bool IsCredentialName(std::string_view name);
-Result<Credentials> CredentialsFrom(const NamedValues& values);
+inline constexpr size_t kQuotedBytesMax = 300;
 
-// Reads an AWS credentials file, NAME=value lines, the CSV file of the AWS console, or JSON.
-// Without a `profile`, it takes the default profile, or else the only one.
-Result<Credentials> ParseCredentials(std::string_view text, const std::string& profile = "");
-
-// Reads the response to AssumeRoleWithWebIdentity.
-Result<Credentials> ParseStsResponse(std::string_view xml);
+// Fails unless the text is UTF-8.
+Result<void> SkipByteOrderMark(std::string_view& text);
+std::string_view WithoutPrefix(std::string_view text, std::string_view prefix);
+// Without comments, empty lines and surrounding quotes.
+std::vector<std::string> LinesOf(std::string_view text);
 
 // Whether the text fits into an HTTP header as one word.
 bool IsPrintableWord(std::string_view text);

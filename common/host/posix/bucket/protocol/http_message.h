@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The HTTP requests that the S3 client sends, and their responses.
+// The HTTP requests that a bucket's client sends, and their responses.
 #pragma once
 
 #include <cstddef>
 #include <map>
 #include <string>
 
+#include <string_view>
 #include "common/base/bytes.h"
 
 namespace weir::cloud {
@@ -34,5 +35,9 @@ struct HttpResponse {
     return header == headers.end() ? "" : header->second;
   }
 };
+
+// These return the canonical forms, which are also what is sent.
+std::string EncodePath(std::string_view path);
+std::string EncodeQuery(const std::map<std::string, std::string>& parameters);
 
 }  // namespace weir::cloud

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The four S3 operations that Weir uses, and the signed HTTP request for each.
+// The four operations that Weir needs of an object store.
 #pragma once
 
 #include <cstdint>
@@ -26,14 +26,10 @@ struct Operation {
   std::string continuation = {};
 };
 
-// What the store checks an upload against. The signature does not cover the content, because
-// SHA-256 costs ten times as much as CRC-32C. MD5 is for stores that do not know CRC-32C.
-enum class UploadChecksum : uint8_t { kCrc32c, kMd5 };
-
 inline constexpr const char* kCrc32cHeader = "x-amz-checksum-crc32c";
 
-HttpRequest RequestFor(const Operation& operation, const BucketConfig& bucket,
-                       const Credentials& credentials, UploadChecksum checksum, WallTime now);
+// The parts of the request that HTTP defines. It has no URL, and is not signed.
+HttpRequest CommonRequestFor(const Operation& operation, UploadChecksum checksum);
 
 // For messages, as in "PUT s3://bucket/prefix/key".
 std::string Describe(const Operation& operation, const BucketConfig& bucket);

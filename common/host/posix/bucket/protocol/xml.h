@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the small XML documents of S3 and STS, which keep all their data in the text of elements.
+// Reads the small XML documents of stores and STS, which keep all their data in the text of
+// elements.
 #pragma once
 
 #include <optional>

@@ -10,11 +10,7 @@
 #include "common/host/posix/bucket/protocol/credentials.h"
 #include "common/host/posix/bucket/protocol/http_message.h"
 
-namespace weir::cloud {
-
-// These return the canonical forms, which are also what is sent.
-std::string EncodePath(std::string_view path);
-std::string EncodeQuery(const std::map<std::string, std::string>& parameters);
+namespace weir::cloud::s3 {
 
 struct RequestToSign {
   std::string method;
@@ -30,4 +26,4 @@ struct RequestToSign {
 Headers Sign(RequestToSign request, const Credentials& credentials, const std::string& region,
              WallTime now);
 
-}  // namespace weir::cloud
+}  // namespace weir::cloud::s3

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Flags and credentials as people write them. Nothing here connects anywhere.
-#include "common/host/posix/bucket/protocol/config.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <map>
+#include "common/host/posix/bucket/bucket_flags.h"
+#include "common/host/posix/bucket/s3/access_keys.h"
 
 namespace weir::cloud {
 namespace {
@@ -115,23 +116,23 @@ TEST(CredentialsFile, MayHaveAnyCommonForm) {
            R"({"AccessKey": {"UserName": "u", "AccessKeyId": "id", "SecretAccessKey": "s/+="}})",
            R"({"url": "x", "accessKey": "id", "secretKey": "s/+=", "api": "s3v4", "n": 1})",
        }) {
-    EXPECT_EQ(ParseCredentials(text), (Credentials{"id", "s/+="})) << text;
+    EXPECT_EQ(s3::ParseCredentials(text), (Credentials{"id", "s/+="})) << text;
   }
 }
 
 TEST(CredentialsFile, MaySayWhenItExpires) {
-  const auto keys = ParseCredentials(
+  const auto keys = s3::ParseCredentials(
       R"({"AccessKeyId": "id", "SecretAccessKey": "s", "Expiration": "2013-05-24T00:00:01.5Z"})");
   EXPECT_EQ(keys.value().expiration, WallTime{1'369'353'601'000});
 }
 
 TEST(CredentialsFile, NamesItsProfilesButNoSecret) {
   const std::string two = "[a]\naccess_key=1\nsecret_key=hunter2\n[b]\naccess_key=2\nsecret_key=s";
-  EXPECT_EQ(ParseCredentials(two, "b").value().access_key_id, "2");
-  EXPECT_THAT(ParseCredentials(two).error().message, HasSubstr("with one of: a, b"));
+  EXPECT_EQ(s3::ParseCredentials(two, "b").value().access_key_id, "2");
+  EXPECT_THAT(s3::ParseCredentials(two).error().message, HasSubstr("with one of: a, b"));
   for (const char* text : {"", "id:hunter2", "secret_key=hunter2", "{\"secretKey\": hunter2",
                            "access_key=id # mine\nsecret_key=hunter2", "\xFF\xFEhunter2"}) {
-    const auto parsed = ParseCredentials(text);
+    const auto parsed = s3::ParseCredentials(text);
     ASSERT_FALSE(parsed) << text;
     EXPECT_THAT(parsed.error().message, testing::Not(HasSubstr("hunter2")));
   }

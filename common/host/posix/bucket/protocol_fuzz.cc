@@ -5,7 +5,10 @@
 #include <string>
 #include <string_view>
 
+#include "common/host/posix/bucket/bucket_flags.h"
 #include "common/host/posix/bucket/protocol/response.h"
+#include "common/host/posix/bucket/s3/access_keys.h"
+#include "common/host/posix/bucket/s3/api.h"
 #include "tests/fuzz/target.h"
 
 namespace weir::fuzz {
@@ -15,11 +18,13 @@ constexpr size_t kMessageBytesMax = 1000;
 
 void Feed(std::string_view input) {
   const std::string text(input);
-  for (const auto& keys : {cloud::ParseCredentials(input), cloud::ParseStsResponse(input)}) {
+  for (const auto& keys :
+       {cloud::s3::ParseCredentials(input), cloud::s3::ParseStsResponse(input)}) {
     if (keys) CHECK(cloud::IsPrintableWord(keys->access_key_id + keys->session_token));
     if (!keys) CHECK_LE(keys.error().message.size(), kMessageBytesMax);
   }
-  const cloud::BucketConfig bucket{.name = "weir", .prefix = "p/", .region = "r"};
+  const cloud::BucketConfig bucket{
+      .api = &cloud::s3::Api(), .name = "weir", .prefix = "p/", .region = "r"};
   for (const int status : {200, 400}) {
     const auto reply = cloud::Interpret({.kind = cloud::Operation::Kind::kList}, bucket,
                                         {"id", "secret", "token"}, {status, {}, text});

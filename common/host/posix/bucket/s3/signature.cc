@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/host/posix/bucket/protocol/signature.h"
+#include "common/host/posix/bucket/s3/signature.h"
 
 #include <array>
 #include <ctime>
 #include <utility>
 
-#include "common/http/url.h"
 #include "common/security/sasl/scram_keys.h"
 #include "common/text/hex.h"
 
-namespace weir::cloud {
+namespace weir::cloud::s3 {
 namespace {
 
 constexpr auto kSha256 = security::ScramMechanism::kSha256;
@@ -26,23 +25,6 @@ std::string BasicTime(WallTime time) {
 }
 
 }  // namespace
-
-std::string EncodePath(std::string_view path) {
-  std::string encoded;
-  for (const char& c : path) encoded += c == '/' ? "/" : http::PercentEncoded({&c, 1});
-  return encoded;
-}
-
-std::string EncodeQuery(const std::map<std::string, std::string>& parameters) {
-  std::map<std::string, std::string> encoded;
-  for (const auto& [name, value] : parameters) {
-    encoded[http::PercentEncoded(name)] = http::PercentEncoded(value);
-  }
-  std::string query;
-  for (const auto& [name, value] : encoded)
-    query += (query.empty() ? "" : "&") + name + "=" + value;
-  return query;
-}
 
 Headers Sign(RequestToSign request, const Credentials& credentials, const std::string& region,
              WallTime now) {
@@ -75,4 +57,4 @@ Headers Sign(RequestToSign request, const Credentials& credentials, const std::s
   return std::move(headers);
 }
 
-}  // namespace weir::cloud
+}  // namespace weir::cloud::s3

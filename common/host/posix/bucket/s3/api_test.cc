@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/host/posix/bucket/protocol/operation.h"
+#include "common/host/posix/bucket/s3/api.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "common/host/posix/bucket/protocol/response.h"
-#include "common/host/posix/bucket/protocol/retry_policy.h"
-#include "common/host/posix/bucket/protocol/signature.h"
-#include "common/host/posix/bucket/protocol/xml.h"
+#include "common/host/posix/bucket/s3/signature.h"
 
-namespace weir::cloud {
+namespace weir::cloud::s3 {
 namespace {
 
 using testing::EndsWith;
@@ -22,7 +20,8 @@ const Credentials kExampleKeys{"AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bP
 constexpr WallTime kExampleTime{1'369'353'600'000};
 
 BucketConfig ExampleBucket(const std::string& prefix = "") {
-  return {.name = "examplebucket",
+  return {.api = &Api(),
+          .name = "examplebucket",
           .prefix = prefix,
           .region = "us-east-1",
           .endpoint = {.is_https = true, .host = "s3.amazonaws.com", .port = 443},
@@ -36,8 +35,8 @@ std::string AuthorizationOf(RequestToSign request) {
 
 TEST(Signature, MatchesTheExamplesOfAws) {
   const HttpRequest get =
-      RequestFor({.key = "test.txt", .range = host::ByteRange{0, 10}}, ExampleBucket(),
-                 kExampleKeys, UploadChecksum::kCrc32c, kExampleTime);
+      Api().RequestFor({.key = "test.txt", .range = host::ByteRange{0, 10}}, ExampleBucket(),
+                       kExampleKeys, UploadChecksum::kCrc32c, kExampleTime);
   EXPECT_EQ(get.url, "https://examplebucket.s3.amazonaws.com/test.txt");
   EXPECT_EQ(get.headers.at("authorization"),
             "AWS4-HMAC-SHA256 Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request, "
@@ -58,8 +57,8 @@ TEST(Signature, MatchesTheExamplesOfAws) {
 TEST(S3Request, NamesTheBucketInThePathOrTheHost) {
   BucketConfig bucket = ExampleBucket("p/");
   const auto list = [&] {
-    return RequestFor({.kind = Kind::kList, .key = "a/", .groups_folders = true}, bucket,
-                      {"id", "secret", "token"}, UploadChecksum::kCrc32c, kExampleTime);
+    return Api().RequestFor({.kind = Kind::kList, .key = "a/", .groups_folders = true}, bucket,
+                            {"id", "secret", "token"}, UploadChecksum::kCrc32c, kExampleTime);
   };
   const std::string query = "?delimiter=%2F&list-type=2&prefix=p%2Fa%2F";
   EXPECT_EQ(list().url, "https://examplebucket.s3.amazonaws.com/" + query);
@@ -154,31 +153,5 @@ TEST(S3Response, MustBeACompleteListingOfThePrefix) {
   EXPECT_FALSE(Interpreted({.kind = Kind::kList}, {200, {}, "<ListAllMyBucketsResult/>"}));
 }
 
-TEST(Xml, RefusesEntitiesAndDeepNesting) {
-  EXPECT_FALSE(ParseXml("<!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>"));
-  std::string nested = "<a/>";
-  for (int i = 0; i < 20; ++i) nested = "<a>" + nested + "</a>";
-  EXPECT_FALSE(ParseXml(nested));
-}
-
-TEST(RetryPolicy, BacksOffUntilAttemptsOrTimeRunOut) {
-  RetryPolicy policy(Duration(100));
-  EXPECT_EQ(policy.OnFailure(1, {}, 0), Duration(100));
-  EXPECT_EQ(policy.OnFailure(4, {}, 0), Duration(800));
-  EXPECT_EQ(policy.OnFailure(4, {}, 400), Duration(400));
-  EXPECT_FALSE(policy.OnFailure(RetryPolicy::kAttemptsMax, {}, 0));
-  EXPECT_FALSE(policy.OnFailure(1, RetryPolicy::kElapsedMax, 0));
-}
-
-TEST(RetryPolicy, SpendsABudgetThatSuccessesRefill) {
-  RetryPolicy policy(Duration(100));
-  for (int i = 0; i < RetryPolicy::kRetriesInBudget; ++i) ASSERT_TRUE(policy.OnFailure(1, {}, 0));
-  for (int i = 0; i < RetryPolicy::kSuccessesPerRetry; ++i) {
-    EXPECT_FALSE(policy.OnFailure(1, {}, 0));
-    policy.OnSuccess();
-  }
-  EXPECT_TRUE(policy.OnFailure(1, {}, 0));
-}
-
 }  // namespace
-}  // namespace weir::cloud
+}  // namespace weir::cloud::s3
