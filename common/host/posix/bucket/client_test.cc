@@ -37,7 +37,7 @@ TEST(S3Client, GivesUpAfterFiveAttempts) {
 TEST(S3Client, NeitherRetriesADenialNorFollowsARedirect) {
   const ScriptedServer server([](auto&, auto& response, int number) {
     if (number == 1) return RespondWithError(response, 403, "AccessDenied");
-    response.set_redirect("/weir/elsewhere", 307);
+    response.set_redirect("/weir/elsewhere", 301);
   });
   TestStore store(BucketAt(server.url()));
   EXPECT_THAT(ErrorOf(store.Delete("key")), HasSubstr("need s3:DeleteObject"));

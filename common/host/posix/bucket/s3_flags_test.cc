@@ -138,5 +138,12 @@ TEST(CredentialsFile, NamesItsProfilesButNoSecret) {
   }
 }
 
+TEST(BucketFlags, ChooseMd5ForGoogle) {
+  const BucketFlags flags{.bucket = "s3://logs",
+                          .endpoint = "https://storage.googleapis.com",
+                          .credentials = "file:/k"};
+  EXPECT_EQ(Accepted(flags).checksum, UploadChecksum::kMd5);
+}
+
 }  // namespace
 }  // namespace weir::cloud

@@ -51,7 +51,9 @@ Failure FailureOf(const Operation& operation, const BucketConfig& bucket,
   const std::vector secrets = {credentials.session_token, credentials.secret_access_key};
   std::string message = "the store responded with " + std::to_string(response.status);
   if (const std::string& code = error["Code"].text; !code.empty()) {
-    const std::string& text = error["Message"].text;
+    std::string text = error["Message"].text;
+    // Google gives the cause only there.
+    if (const std::string& more = error["Details"].text; !more.empty()) text += " " + more;
     message += " " + Sanitized(text.empty() ? code : code + " (" + text + ")", secrets);
   }
   if (!diagnosis.advice.empty()) message += "; " + Sanitized(diagnosis.advice, {});
@@ -74,8 +76,9 @@ std::expected<Reply, Failure> ReadListing(const BucketConfig& bucket, std::strin
   const auto root = ParseXml(body);
   const auto page = root ? bucket.api->PageIn(*root) : std::nullopt;
   if (!page) {
-    return Malformed("the response is not a listing; " + WrongEndpoint(bucket) +
-                     ", without the bucket's name");
+    return Malformed(
+        "the response is not a listing; " + WrongEndpoint(bucket) + ", without the bucket's name",
+        root ? Remedy::kNone : Remedy::kRetry);
   }
   if (page->continuation == "") {
     return Malformed("the listing has no continuation token; the store must support ListObjectsV2");

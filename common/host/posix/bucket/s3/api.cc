@@ -76,6 +76,7 @@ std::optional<Diagnosis> DiagnoseCode(const std::string& code) {
       {"XAmzContentChecksumMismatch", corrupted},
       {"IncompleteBody", corrupted},
       {"RequestTimeout", {kUnavailable, Remedy::kRetry}},
+      {"TemporaryRedirect", {kUnavailable, Remedy::kRetry, "check --bucket_region"}},
       {"OperationAborted", {kUnavailable, Remedy::kRetry}},
   };
   const auto known = kByCode.find(code);

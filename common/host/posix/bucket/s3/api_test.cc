@@ -100,6 +100,9 @@ TEST(S3Response, SaysWhatToFixAndWhetherToRetry) {
        "in transit"},
       {ErrorResponse(400, "InvalidArgument", "<Message>No x-amz-checksum</Message>"), kInvalid,
        Remedy::kUseMd5, "InvalidArgument"},
+      {ErrorResponse(307, "TemporaryRedirect"), kUnavailable, Remedy::kRetry, "307"},
+      {ErrorResponse(400, "InvalidArgument", "<Details>why</Details>"), kInvalid, Remedy::kNone,
+       "why"},
       {{429}, kUnavailable, Remedy::kRetry, "429"},
       {{502, {}, "<html>"}, kUnavailable, Remedy::kRetry, "502"},
       {{413}, kInvalid, Remedy::kNone, "32 MiB"},
@@ -149,7 +152,7 @@ TEST(S3Response, MustBeACompleteListingOfThePrefix) {
   EXPECT_FALSE(listed("<Contents><Key>other/a</Key><Size>3</Size></Contents>"));
   EXPECT_FALSE(listed("<Contents><Key>p/a</Key><Size>-3</Size></Contents>"));
   EXPECT_FALSE(listed("<IsTruncated>true</IsTruncated>"));
-  EXPECT_FALSE(listed("<Contents>"));
+  EXPECT_EQ(listed("<Contents>").error().remedy, Remedy::kRetry);
   EXPECT_FALSE(Interpreted({.kind = Kind::kList}, {200, {}, "<ListAllMyBucketsResult/>"}));
 }
 

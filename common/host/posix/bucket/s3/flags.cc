@@ -160,6 +160,8 @@ Result<BucketConfig> ConfigOf(const BucketFlags& flags, const Environment& envir
   if (!region) return std::unexpected(region.error());
   config.region = *std::move(region);
   RETURN_IF_ERROR(ReadOrigin(flags, config));
+  // Google documents MD5, and is reported to reject the signature of AWS's newer checksums.
+  if (config.endpoint.host.ends_with(".googleapis.com")) config.checksum = UploadChecksum::kMd5;
   const auto addressing = AddressingOf(flags, config);
   if (!addressing) return std::unexpected(addressing.error());
   config.addressing = *addressing;
