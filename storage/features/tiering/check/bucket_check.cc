@@ -57,7 +57,12 @@ class BucketProbe {
 
   host::Task<Result<host::ObjectListing>> List(bool groups_folders) {
     ListingPages pages(store_, {.prefix = parent_, .groups_folders = groups_folders});
-    co_return co_await pages.Next();
+    // The probe is the only entry, but empty pages may come before it.
+    auto page = co_await pages.Next();
+    while (page && page->objects.empty() && page->folders.empty() && pages.has_more()) {
+      page = co_await pages.Next();
+    }
+    co_return page;
   }
 
   host::Task<Result<void>> ListNothing() {

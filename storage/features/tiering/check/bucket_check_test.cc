@@ -99,5 +99,13 @@ TEST_F(BucketCheck, FindsAnObjectThatOutlivesItsDeletion) {
   EXPECT_THAT(FailedSteps(), ElementsAre("get after delete"));
 }
 
+TEST_F(BucketCheck, ReadsPastAnEmptyPageOfAListing) {
+  bucket_.Intercept([this, lists = 0](const sim::BucketRequest& request) mutable {
+    if (request.operation == BucketOperation::kList) bucket_.SetPageSize(++lists % 2);
+    return BucketOutcome::kServed;
+  });
+  EXPECT_THAT(FailedSteps(), IsEmpty());
+}
+
 }  // namespace
 }  // namespace weir::tier
