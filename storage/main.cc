@@ -110,11 +110,11 @@ DEFINE_int64(compact_memory_mib, 32,
              "holds about 40000 keys; more keys take several passes.");
 DEFINE_string(
     bucket, "",
-    "The bucket for tiered storage, as s3://NAME/PREFIX: the same on every node, and used "
-    "by no other cluster. Empty: no tiered storage.");
+    "The bucket for tiered storage, as s3://NAME/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX: the "
+    "same on every node, and used by no other cluster. Empty: no tiered storage.");
 DEFINE_string(bucket_endpoint, "",
-              "The URL of an S3-compatible store, as in https://minio.example.com:9000. Empty: AWS "
-              "S3 in --bucket_region.");
+              "The URL of the store, as in https://minio.example.com:9000. Empty: AWS S3 in "
+              "--bucket_region, or Azure's public cloud.");
 DEFINE_string(bucket_region, "",
               "The bucket's region. Empty: AWS_REGION, or else us-east-1 if --bucket_endpoint is "
               "set.");
@@ -123,8 +123,9 @@ DEFINE_string(
     "Where a URL names the bucket: path or virtual-host. Empty: path if --bucket_endpoint "
     "is set or the name has a dot, and otherwise virtual-host.");
 DEFINE_string(bucket_credentials, "",
-              "Where the bucket's credentials come from: file:PATH, environment, web-identity, "
-              "container or instance. Required with --bucket. No other source is tried.");
+              "Where the bucket's credentials come from: file:PATH or environment; on AWS also "
+              "web-identity, container or instance; on Azure also managed-identity or "
+              "workload-identity. Required with --bucket. No other source is tried.");
 DEFINE_string(bucket_ca, "",
               "A PEM file of the authorities that sign the store's certificate. Empty: the "
               "system's.");

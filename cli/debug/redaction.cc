@@ -16,9 +16,10 @@ constexpr size_t kNone = std::string::npos;
 bool IsOfName(unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '.' || c == '-'; }
 
 bool IsSecret(std::string name) {
-  constexpr std::array<std::string_view, 10> kWords = {
-      "passw", "passphrase",    "secret", "token",     "credential",
-      "jaas",  "authorization", "apikey", "accesskey", "privatekey"};
+  constexpr std::array<std::string_view, 13> kWords = {
+      "passw",      "passphrase",    "secret",         "token",     "credential",
+      "jaas",       "authorization", "apikey",         "accesskey", "privatekey",
+      "accountkey", "storagekey",    "accesssignature"};
   std::erase_if(name, [](unsigned char c) { return std::isalnum(c) == 0; });
   for (char& c : name) c = static_cast<char>(std::tolower(c));
   return std::ranges::any_of(kWords, [&](std::string_view word) { return name.contains(word); });

@@ -35,5 +35,11 @@ TEST(Redaction, KeepsTheAuthorizationModeButNotTheHeader) {
   EXPECT_EQ(Redacted({{"name", "authorization"}, {"value", "Basic YTpi"}})["value"], "[redacted]");
 }
 
+TEST(Redaction, CoversTheKeysOfAzure) {
+  for (const std::string name : {"AccountKey=", "AZURE_STORAGE_KEY=", "SharedAccessSignature="}) {
+    EXPECT_EQ(RedactedText(name + "abc"), name + "[redacted]");
+  }
+}
+
 }  // namespace
 }  // namespace weir::cli

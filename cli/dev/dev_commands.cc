@@ -186,15 +186,17 @@ CLI::App* AddDev(CLI::App* noun, const char* name, const char* help, const char*
 }
 
 void AddBucketOptions(CLI::App* start, DevBucketFlags& flags) {
-  start->add_option("--bucket", flags["bucket"],
-                    "The bucket for tiered storage, as s3://NAME/PREFIX. The cluster keeps the "
-                    "bucket options until it is started with others");
+  start->add_option(
+      "--bucket", flags["bucket"],
+      "The bucket for tiered storage, as s3://NAME/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX. The "
+      "cluster keeps the bucket options until it is started with others");
   start->add_option("--bucket-endpoint", flags["bucket_endpoint"],
-                    "The URL of an S3-compatible store. Default: AWS S3");
+                    "The URL of the store. Default: that of AWS or Azure");
   start->add_option("--bucket-region", flags["bucket_region"], "The bucket's region");
   start->add_option("--bucket-addressing", flags["bucket_addressing"], "path or virtual-host");
   start->add_option("--bucket-credentials", flags["bucket_credentials"],
-                    "file:PATH, environment, web-identity, container or instance");
+                    "file:PATH, environment, web-identity, container, instance, managed-identity "
+                    "or workload-identity");
   start->add_option("--bucket-ca", flags["bucket_ca"],
                     "A PEM file of the authorities that sign the store's certificate");
 }

@@ -150,7 +150,7 @@ export function BucketPage(): JSX.Element {
           ) : (
             <Card flush>
               <Empty icon="bucket" title="No bucket yet">
-                Tiered storage keeps old records in an S3-compatible bucket. Start the storage nodes
+                Tiered storage keeps old records in a bucket of S3 or Azure. Start the storage nodes
                 with --bucket, and set remote.storage.enable on a topic.
               </Empty>
             </Card>

@@ -20,10 +20,11 @@ constexpr int kBackoffDoublingsMax = 4;
 
 HttpClient::Options OptionsFor(const BucketConfig& bucket) {
   const auto* identity = std::get_if<WebIdentity>(&bucket.credentials);
-  // --bucket_ca also covers an STS that is part of the store. The other endpoints are link-local.
+  // --bucket_ca also covers an STS that is part of the store. Only STS and Entra are remote.
   const bool is_store_sts = identity != nullptr && !identity->sts_url.contains(".amazonaws.com");
   return {.ca_file = is_store_sts ? bucket.ca_file : "",
-          .uses_proxy = identity != nullptr,
+          .uses_proxy =
+              identity != nullptr || std::holds_alternative<WorkloadIdentity>(bucket.credentials),
           .stall_timeout = std::chrono::seconds(5)};
 }
 

@@ -6,9 +6,12 @@
 #include <utility>
 
 #include "common/flags/values.h"
+#include "common/host/posix/bucket/azure/account_keys.h"
+#include "common/host/posix/bucket/azure/tokens.h"
 #include "common/host/posix/bucket/protocol/xml.h"
 #include "common/host/posix/bucket/s3/access_keys.h"
 #include "common/host/posix/download/download.h"
+#include "common/host/posix/system_clock.h"
 
 namespace weir::cloud {
 namespace {
@@ -28,20 +31,22 @@ Result<std::string> ReadSecretFile(const std::string& path) {
 
 // Kubernetes swaps the link ..data to update all files of a Secret at once. Reading through its
 // target never pairs an old key with a new secret.
-Result<Credentials> ReadSecretDirectory(const std::filesystem::path& path) {
+Result<Credentials> ReadSecretDirectory(const std::filesystem::path& path,
+                                        const std::string& account) {
   std::error_code error;
   const auto version = std::filesystem::canonical(path / "..data", error);
   NamedValues values;
   std::filesystem::directory_iterator entry(error ? path : version, error);
   for (; !error && entry != std::filesystem::directory_iterator(); entry.increment(error)) {
     const std::string name = entry->path().filename();
-    if (!s3::IsCredentialName(name)) continue;
+    if (!(account.empty() ? s3::IsCredentialName(name) : azure::IsCredentialName(name))) continue;
     const auto value = ReadSecretFile(entry->path());
     if (!value) return std::unexpected(value.error());
     values.emplace_back(name, *value);
   }
   if (error) return Fail(Error::Kind::kIo, path.string() + ": " + error.message());
-  return From(path, s3::CredentialsFrom(values));
+  return From(path, account.empty() ? s3::CredentialsFrom(values)
+                                    : azure::CredentialsFrom(values, account));
 }
 
 // Returns the body of a successful response. `secret` is what the request carries.
@@ -68,10 +73,13 @@ Result<Credentials> Load(const Credentials& keys, const SendRequest& /*send*/) {
 
 Result<Credentials> Load(const CredentialsFile& file, const SendRequest& /*send*/) {
   std::error_code ignored;
-  if (std::filesystem::is_directory(file.path, ignored)) return ReadSecretDirectory(file.path);
+  if (std::filesystem::is_directory(file.path, ignored)) {
+    return ReadSecretDirectory(file.path, file.account);
+  }
   const auto text = ReadSecretFile(file.path);
   if (!text) return std::unexpected(text.error());
-  return From(file.path, s3::ParseCredentials(*text, file.profile));
+  return From(file.path, file.account.empty() ? s3::ParseCredentials(*text, file.profile)
+                                              : azure::ParseCredentials(*text, file.account));
 }
 
 Result<Credentials> Load(const WebIdentity& identity, const SendRequest& send) {
@@ -130,6 +138,24 @@ Result<Credentials> Load(const InstanceEndpoint& endpoint, const SendRequest& se
   const auto body = get(*role);
   return From("the instance's role " + Sanitized(*role, {}),
               body ? s3::ParseCredentials(*body) : std::unexpected(body.error()));
+}
+
+Result<Credentials> TokenIn(const Result<HttpResponse>& response, const std::string& secret) {
+  if (!response) return std::unexpected(response.error());
+  return azure::ParseTokenResponse(*response, secret, host::SystemClock().WallNow());
+}
+
+Result<Credentials> Load(const ManagedIdentity& identity, const SendRequest& send) {
+  return From("the managed identity",
+              TokenIn(send(azure::TokenRequest(identity)), identity.secret));
+}
+
+Result<Credentials> Load(const WorkloadIdentity& identity, const SendRequest& send) {
+  const auto assertion =
+      From("AZURE_FEDERATED_TOKEN_FILE", AsToken(ReadSecretFile(identity.token_file)));
+  if (!assertion) return std::unexpected(assertion.error());
+  return From("the workload identity",
+              TokenIn(send(azure::TokenRequest(identity, *assertion)), *assertion));
 }
 
 }  // namespace

@@ -5,6 +5,9 @@
 #include <string>
 #include <string_view>
 
+#include "common/host/posix/bucket/azure/account_keys.h"
+#include "common/host/posix/bucket/azure/api.h"
+#include "common/host/posix/bucket/azure/tokens.h"
 #include "common/host/posix/bucket/bucket_flags.h"
 #include "common/host/posix/bucket/protocol/response.h"
 #include "common/host/posix/bucket/s3/access_keys.h"
@@ -18,17 +21,19 @@ constexpr size_t kMessageBytesMax = 1000;
 
 void Feed(std::string_view input) {
   const std::string text(input);
-  for (const auto& keys :
-       {cloud::s3::ParseCredentials(input), cloud::s3::ParseStsResponse(input)}) {
-    if (keys) CHECK(cloud::IsPrintableWord(keys->access_key_id + keys->session_token));
+  for (const auto& keys : {cloud::s3::ParseCredentials(input), cloud::s3::ParseStsResponse(input),
+                           cloud::azure::ParseCredentials(input, "shop"),
+                           cloud::azure::ParseTokenResponse({200, {}, text}, "", {})}) {
+    if (keys) CHECK(cloud::IsPrintableWord(keys->access_key_id + keys->session_token + keys->sas));
     if (!keys) CHECK_LE(keys.error().message.size(), kMessageBytesMax);
   }
-  const cloud::BucketConfig bucket{
-      .api = &cloud::s3::Api(), .name = "weir", .prefix = "p/", .region = "r"};
-  for (const int status : {200, 400}) {
-    const auto reply = cloud::Interpret({.kind = cloud::Operation::Kind::kList}, bucket,
-                                        {"id", "secret", "token"}, {status, {}, text});
-    if (!reply) CHECK_LE(reply.error().error.message.size(), kMessageBytesMax);
+  for (const cloud::StoreApi* api : {&cloud::s3::Api(), &cloud::azure::Api()}) {
+    const cloud::BucketConfig bucket{.api = api, .name = "weir", .prefix = "p/", .region = "r"};
+    for (const int status : {200, 400}) {
+      const auto reply = cloud::Interpret({.kind = cloud::Operation::Kind::kList}, bucket,
+                                          {"id", "secret", "token"}, {status, {}, text});
+      if (!reply) CHECK_LE(reply.error().error.message.size(), kMessageBytesMax);
+    }
   }
   const auto config =
       cloud::ParseBucketFlags({.bucket = text, .endpoint = "http://store", .credentials = "file:k"},
@@ -50,7 +55,11 @@ Target MakeTarget() {
                     "[profile a]\r\nexport AWS_ACCESS_KEY_ID='a'\nsecret_key: s\n[b]\ntoken=t",
                     "Access key ID,Secret access key\na,s\n",
                     R"({"AccessKey": {"AccessKeyId": "a", "SecretAccessKey": "s", "n": [1]}})",
-                    "s3://weir/a/b"},
+                    "<EnumerationResults><Blobs><Blob><Name>p/a</Name><Properties><Content-Length>1"
+                    "</Content-Length></Properties></Blob></Blobs></EnumerationResults>",
+                    "AccountName=shop;SharedAccessSignature=?sv=1&sig=a+b",
+                    R"({"access_token": "t", "expires_in": 1, "value": "key=YmFy"})",
+                    "azure://shop/weir/a", "s3://weir/a/b"},
           .feed = Feed,
           .bytes_per_byte_max = 256,
           .inputs = 5000};

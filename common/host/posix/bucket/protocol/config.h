@@ -24,6 +24,8 @@ enum class UploadChecksum : uint8_t { kCrc32c, kMd5 };
 struct CredentialsFile {
   std::string path;
   std::string profile = {};
+  // Set if the file is for Azure.
+  std::string account = {};
 };
 
 struct WebIdentity {
@@ -46,13 +48,30 @@ struct InstanceEndpoint {
   std::string origin;
 };
 
-using CredentialSource =
-    std::variant<Credentials, CredentialsFile, WebIdentity, ContainerEndpoint, InstanceEndpoint>;
+// A managed identity of Azure, from IMDS or from the endpoint of App Service and Container Apps.
+struct ManagedIdentity {
+  // With its query.
+  std::string url;
+  // For X-IDENTITY-HEADER. IMDS has none.
+  std::string secret = {};
+};
+
+// Microsoft Entra Workload ID, which exchanges the token of a Kubernetes service account.
+struct WorkloadIdentity {
+  std::string token_url;
+  std::string client_id;
+  std::string token_file;
+};
+
+using CredentialSource = std::variant<Credentials, CredentialsFile, WebIdentity, ContainerEndpoint,
+                                      InstanceEndpoint, ManagedIdentity, WorkloadIdentity>;
 
 class StoreApi;
 
 struct BucketConfig {
   const StoreApi* api = nullptr;
+  // Azure's storage account, whose container is the bucket.
+  std::string account = {};
   std::string name;
   // Empty, or ends with '/'.
   std::string prefix;

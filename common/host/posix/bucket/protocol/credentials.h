@@ -13,11 +13,15 @@
 
 namespace weir::cloud {
 
+// Azure needs only one of three: its account key as the secret, an OAuth token as the session
+// token, or a shared access signature.
 struct Credentials {
   std::string access_key_id;
   std::string secret_access_key;
   std::string session_token = {};
   std::optional<WallTime> expiration = {};
+  // An encoded query, without the question mark.
+  std::string sas = {};
   bool operator==(const Credentials&) const = default;
 };
 

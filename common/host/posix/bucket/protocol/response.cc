@@ -44,17 +44,31 @@ Diagnosis Diagnose(const Operation& operation, const BucketConfig& bucket,
   return error.name == "Error" ? Diagnosis{kInvalid} : Diagnosis{.advice = WrongEndpoint(bucket)};
 }
 
+// Azure ends a message with the request's id and time. Google and Azure give the cause separately.
+std::string ExplanationIn(const XmlElement& error) {
+  const std::string& message = error["Message"].text;
+  const std::string cause = error["Details"].text + error["AuthenticationErrorDetail"].text;
+  return cause.empty() ? message.substr(0, message.find("\nRequestId:")) : cause;
+}
+
+std::vector<std::string> SecretsOf(const Credentials& credentials) {
+  std::vector secrets = {credentials.session_token, credentials.secret_access_key, credentials.sas};
+  for (const auto& [name, value] :
+       http::ParseQuery(credentials.sas).value_or(http::QueryParameters())) {
+    if (name == "sig") secrets.insert(secrets.end(), {value, http::PercentEncoded(value)});
+  }
+  return secrets;
+}
+
 Failure FailureOf(const Operation& operation, const BucketConfig& bucket,
                   const Credentials& credentials, const HttpResponse& response) {
   const XmlElement error = ParseXml(response.body).value_or(XmlElement());
   const Diagnosis diagnosis = Diagnose(operation, bucket, response, error);
-  const std::vector secrets = {credentials.session_token, credentials.secret_access_key};
   std::string message = "the store responded with " + std::to_string(response.status);
   if (const std::string& code = error["Code"].text; !code.empty()) {
-    std::string text = error["Message"].text;
-    // Google gives the cause only there.
-    if (const std::string& more = error["Details"].text; !more.empty()) text += " " + more;
-    message += " " + Sanitized(text.empty() ? code : code + " (" + text + ")", secrets);
+    const std::string text = ExplanationIn(error);
+    message +=
+        " " + Sanitized(text.empty() ? code : code + " (" + text + ")", SecretsOf(credentials));
   }
   if (!diagnosis.advice.empty()) message += "; " + Sanitized(diagnosis.advice, {});
   return {{diagnosis.kind, std::move(message)}, diagnosis.remedy};

@@ -33,8 +33,9 @@ Result<void> ReadLocation(std::string_view text, BucketConfig& config) {
   constexpr std::string_view kScheme = "s3://";
   if (!text.starts_with(kScheme) || text.find_first_of("@:?", kScheme.size()) != text.npos) {
     return BadFlag(
-        "--bucket must be s3://NAME or s3://NAME/PREFIX, for every provider; the store's address "
-        "belongs in --bucket_endpoint, and its keys in --bucket_credentials");
+        "--bucket must be s3://NAME/PREFIX for every store with the S3 API, or "
+        "azure://ACCOUNT/CONTAINER/PREFIX; the store's address belongs in --bucket_endpoint, and "
+        "its keys in --bucket_credentials");
   }
   text.remove_prefix(kScheme.size());
   config.name = text.substr(0, text.find('/'));
