@@ -85,18 +85,21 @@ console:
 schemaRegistry:
   enabled: false
 
-# The S3-compatible bucket of tiered storage. Each topic turns it on with remote.storage.enable.
+# The bucket of tiered storage. Each topic turns it on with remote.storage.enable.
 tieredStorage:
-  # s3://NAME/PREFIX, with a prefix that no other cluster uses. Empty: no tiered storage.
+  # s3://NAME/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX, with a prefix that no other cluster uses.
+  # Empty: no tiered storage.
   bucket: ""
-  # For a store other than AWS: https://minio.example.com:9000.
+  # For a store other than AWS and Azure: https://minio.example.com:9000.
   endpoint: ""
   region: ""
   # path or virtual-host. Empty: path with an endpoint, and virtual-host without one.
   addressing: ""
-  # secret, web-identity, container or instance.
+  # secret. On AWS also web-identity, container or instance, and on Azure workload-identity or
+  # managed-identity.
   credentials: secret
-  # With secret: a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  # With secret: a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or on Azure
+  # with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN.
   secretName: weir-bucket
   # A Secret with the key ca.crt, if a private authority signed the endpoint's certificate.
   caSecretName: ""

@@ -79,7 +79,7 @@ def node_pod(made: dict[str, Any]) -> Any:
 
 def bucket_example(readme: str, marker: str) -> Any:
     blocks = re.findall(r"```yaml\n(.*?)```", (DEPLOY / readme).read_text(), re.DOTALL)
-    (block,) = [each for each in blocks if "s3://" in each and marker in each]
+    (block,) = [each for each in blocks if re.search("(s3|azure)://", each) and marker in each]
     return yaml.safe_load(block)
 
 
@@ -249,6 +249,20 @@ class Manifests(unittest.TestCase):
         mounted = [f"file:{each['mountPath']}" for each in pod["containers"][0]["volumeMounts"]]
         self.assertIn(settings["WEIR_BUCKET_CREDENTIALS"], mounted)
         self.assertLessEqual({"bucket", "tls"}, {each["name"] for each in pod["volumes"]})
+
+    def test_only_nodes_with_a_workload_identity_have_the_label_for_aks(self) -> None:
+        def labelled(made: dict[str, Any]) -> list[str]:
+            label = '"azure.workload.identity/use": "true"'
+            return [name for name, each in made.items() if label in json.dumps(each)]
+
+        values = json.dumps(bucket_example("helm/README.md", "azure")["tieredStorage"])
+        for made in (
+            objects(*HELM, "--set-json", f"tieredStorage={values}"),
+            kustomized("base", "tiered-storage", "azure-workload-identity"),
+        ):
+            self.assertEqual(labelled(made), ["StatefulSet/weir-nodes"])
+            self.assertEqual(node_pod(made)["serviceAccountName"], "weir-nodes")
+        self.assertEqual(labelled(objects(*HELM)), [])
 
     def test_bad_values_are_refused(self) -> None:
         for value, words in {

@@ -72,6 +72,9 @@ volumeClaimTemplates:
 template:
   metadata:
     labels: {{- include "weir.labels" $component | nindent 6 }}
+      {{- if and (eq $component "storage") (eq (toString ($values.tieredStorage).credentials) "workload-identity") }}
+      azure.workload.identity/use: "true"
+      {{- end }}
     annotations:
       kubectl.kubernetes.io/default-container: {{ $component }}
       {{- with $set.podAnnotations }}{{ toYaml . | nindent 6 }}{{ end }}
