@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Runs the tests that use a bucket against each of the named stores, or against all three.
+# Runs the tests that use a bucket against each of the named stores, or against those for S3.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands that run MinIO and SeaweedFS on loopback only. README.md says how to install them."""
+"""Runs MinIO, SeaweedFS and Azurite on loopback only. README.md says how to install them."""
 
 import contextlib
 import json
@@ -10,16 +10,21 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
+from tests.s3 import azurite
+
 INSTALL = "micromamba create -y -p ~/.cache/weir-bench/s3 -c conda-forge minio-server seaweedfs"
+# Bazel gives a test another $HOME.
+CACHE = Path(pwd.getpwuid(os.getuid()).pw_dir, ".cache/weir-bench")
+
+
+def installed(path: Path, install: str) -> Path:
+    if not path.exists():
+        raise SystemExit(f"{path} is missing; install it with:\n  {install}")
+    return path
 
 
 def program(name: str) -> Path:
-    # Bazel gives a test another $HOME.
-    default = Path(pwd.getpwuid(os.getuid()).pw_dir, ".cache/weir-bench/s3/bin")
-    path = Path(os.environ.get("WEIR_TEST_S3_BIN", default), name)
-    if not path.exists():
-        raise SystemExit(f"{path} is missing; install it with:\n  {INSTALL}")
-    return path
+    return installed(Path(os.environ.get("WEIR_TEST_S3_BIN", CACHE / "s3/bin"), name), INSTALL)
 
 
 def free_ports(count: int) -> list[int]:
@@ -53,6 +58,16 @@ def seaweedfs(ports: list[int], key: str, secret: str, folder: Path) -> list[str
     ]
 
 
+def azurite_blob(port: int) -> tuple[list[str], dict[str, str]]:
+    node = installed(CACHE / "azurite/bin/node", "tests/s3/install_azurite.sh")
+    command = [
+        *(str(node), str(node.with_name("azurite-blob"))),
+        *("--blobHost", "127.0.0.1", "--blobPort", str(port)),
+        *("--inMemoryPersistence", "--disableTelemetry", "--silent"),
+    ]
+    return command, {"AZURITE_ACCOUNTS": f"{azurite.ACCOUNT}:{azurite.KEY}"}
+
+
 @contextlib.contextmanager
 def running(kind: str, folder: Path, key: str, secret: str) -> Iterator[tuple[str, int]]:
     """Yields the store's host:port and process id, perhaps before it listens."""
@@ -60,6 +75,8 @@ def running(kind: str, folder: Path, key: str, secret: str) -> Iterator[tuple[st
     (folder / "data").mkdir()
     if kind == "minio":
         command, environment = minio(ports, key, secret)
+    elif kind.startswith("azurite"):
+        command, environment = azurite_blob(ports[0])
     else:
         command, environment = seaweedfs(ports, key, secret, folder), {}
     environment |= {"HOME": str(folder), "PATH": "/usr/bin:/bin"}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""An S3 store on loopback with one empty bucket: the tests' own, or the one in $WEIR_TEST_S3.
+"""A store on loopback with one empty bucket: the tests' own, or the one in $WEIR_TEST_S3.
 
 As a program, `python3 -m tests.s3.store`, it prints its endpoint and serves until it is stopped.
 """
@@ -17,11 +17,11 @@ from pathlib import Path
 from urllib.parse import quote, urlencode
 from xml.etree import ElementTree
 
-from tests.s3 import real_stores, signature
+from tests.s3 import azurite, real_stores, signature
 from tests.s3.bucket import Bucket, Request, Response
 from tests.s3.server import Faults, Server, send
 
-KINDS = ("builtin", "minio", "seaweedfs")
+KINDS = ("builtin", "minio", "seaweedfs", "azurite", "azurite-sas")
 BUCKET = "weir"
 REGION = "us-east-1"
 ACCESS_KEY = "weirtest"
@@ -37,13 +37,15 @@ class Store(contextlib.ExitStack):
         self.kind = kind or os.environ.get("WEIR_TEST_S3", "builtin")
         if self.kind not in KINDS:
             raise SystemExit(f"there is no store '{self.kind}': choose from {', '.join(KINDS)}")
+        self.is_azure = self.kind.startswith("azurite")
+        self.url = f"azure://{azurite.ACCOUNT}/{BUCKET}" if self.is_azure else f"s3://{BUCKET}"
         with contextlib.ExitStack() as started:
             scratch = tempfile.TemporaryDirectory(
                 prefix="weir-s3-", dir=parent or os.environ.get("TEST_TMPDIR")
             )
             folder = Path(started.enter_context(scratch)).resolve()
             self.credentials_file = folder / "credentials"
-            write_credentials(self.credentials_file)
+            write_credentials(self.credentials_file, self.kind)
             # The host:port and the process of a real store itself.
             self.direct_address, self.pid = "unused", os.getpid()
             if self.kind == "builtin":
@@ -56,11 +58,13 @@ class Store(contextlib.ExitStack):
             self.server = started.enter_context(Server(self._serve, port))
             self.push(started.pop_all())
         self.endpoint = f"http://127.0.0.1:{self.server.server_port}"
+        if self.is_azure:
+            self.endpoint += f"/{azurite.ACCOUNT}"
 
     def flags(self, prefix: str = "cluster") -> list[str]:
         """For a storage node."""
         return [
-            f"--bucket=s3://{BUCKET}/{prefix}",
+            f"--bucket={self.url}/{prefix}",
             f"--bucket_endpoint={self.endpoint}",
             f"--bucket_credentials=file:{self.credentials_file}",
         ]
@@ -75,6 +79,8 @@ class Store(contextlib.ExitStack):
 
     def objects(self, prefix: str = "") -> dict[str, int]:
         """The size of each object, by its whole key."""
+        if self.is_azure:
+            return azurite.blob_sizes(lambda query: self._call("GET", "", query=query), prefix)
         sizes: dict[str, int] = {}
         query = {"list-type": "2", "prefix": prefix}
         while True:
@@ -105,7 +111,10 @@ class Store(contextlib.ExitStack):
             (folder / key).write_bytes(self.get(key))
 
     def _request(self, method: str, key: str, body: bytes = b"", query: str = "") -> Response:
-        target = f"/{BUCKET}" + (f"/{quote(key)}" if key else "") + (f"?{query}" if query else "")
+        path = f"/{BUCKET}" + (f"/{quote(key)}" if key else "")
+        if self.is_azure:
+            return self._serve(azurite.request(method, path, query, body))
+        target = path + (f"?{query}" if query else "")
         host = self.direct_address
         headers = signature.signed_headers(method, host, target, ACCESS_KEY, SECRET_KEY, REGION)
         return self._serve(Request(method, target, headers, body))
@@ -121,16 +130,16 @@ class Store(contextlib.ExitStack):
             with contextlib.suppress(OSError):
                 self._request("PUT", "")
                 # SeaweedFS creates buckets before it can store objects.
-                if self._request("PUT", "ready", b"ready").status == 200:
+                if self._request("PUT", "ready", b"ready").status < 300:
                     return self.delete("ready")
             time.sleep(0.2)
         raise SystemExit(f"{self.kind} did not start:\n{log.read_text()[-4000:]}")
 
 
-def write_credentials(path: Path) -> None:
-    path.write_text(
-        f"[default]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n"
-    )
+def write_credentials(path: Path, kind: str) -> None:
+    aws = f"[default]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n"
+    azure = {"azurite": azurite.KEY, "azurite-sas": azurite.container_sas(BUCKET)}
+    path.write_text(azure.get(kind, aws))
 
 
 def main() -> None:
@@ -144,7 +153,7 @@ def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     with Store(options.kind, options.port) as store, contextlib.suppress(KeyboardInterrupt):
         if options.credentials:
-            write_credentials(options.credentials)
+            write_credentials(options.credentials, store.kind)
         if options.load:
             store.load(options.load)
         if options.save:

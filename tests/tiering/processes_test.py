@@ -5,6 +5,7 @@
 import json
 import sys
 import unittest
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -141,7 +142,7 @@ class Tiering(unittest.TestCase):
         cluster.await_finding("bucket_access_denied", "cannot use")
         eventually(lambda: self.assertGreater(cluster.tiering(topic)["usage"]["get_requests"], 1))
         self.store.set_faults(is_down=True)
-        cluster.await_finding("bucket_unavailable", "s3://weir/cluster")
+        cluster.await_finding("bucket_unavailable", f"{self.store.url}/cluster")
         self.assertIsNone(consumer.poll())
 
         self.store.set_faults()
@@ -217,6 +218,38 @@ class Tiering(unittest.TestCase):
         eventually(lambda: self.assertLess(cluster.tiering("compacted")["remote_bytes"], half))
         eventually(lambda: self.assertLess(len(cluster.consume("compacted")), len(RECORDS) / 2))
         expect(cluster.consume("compacted")[-KEYS:], RECORDS[-KEYS:])
+
+
+class Restore(unittest.TestCase):
+    def test_a_compacted_topic_comes_back_from_the_bucket_and_continues(self) -> None:
+        store = self.enterContext(Store())
+        # Compaction must keep these, although they are the oldest.
+        unique = [f"unique-{n}:{n}" for n in range(100)]
+        written = unique + RECORDS
+
+        def latest(records: list[str]) -> dict[str, str]:
+            return dict(record.split(":") for record in records)
+
+        with Cluster(store) as old:
+            old.boot(1)
+            old.weir("topic", "create", "state", "-r1", *TIERED, *COMPACTED)
+            old.produce("state", written)
+            old.await_offload("state", len(written))
+            eventually(lambda: self.assertLess(len(old.consume("state")), len(written) / 2))
+            expect(latest(old.consume("state")), latest(written))
+            since = datetime.now(UTC).isoformat()
+            eventually(
+                lambda: self.assertGreater(old.weir("bucket", "status")["last_backup"] or "", since)
+            )
+
+        with Cluster(store) as new:
+            new.boot(1)
+            new.weir("cluster", "restore", "--nodes=1", "--yes")
+            new.await_health()
+            expect(latest(new.consume("state")), latest(written))
+            new.produce("state", ["key-0:later"])
+            new.await_offload("state", len(written) + 1)
+            expect(latest(new.consume("state")), latest([*written, "key-0:later"]))
 
 
 if __name__ == "__main__":

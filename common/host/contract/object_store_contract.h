@@ -145,7 +145,7 @@ TEST_P(ObjectStoreContract, ListsManyKeysInPages) {
 }
 
 TEST_P(ObjectStoreContract, AcceptsKeysThatNeedEscaping) {
-  const std::string key = "a b+c=d&e/<f>%2F~_-.";
+  const std::string key = "a b+c=d&e/<f>%2F~._-";
   PutEach({key});
   EXPECT_EQ(world_->Get(key), key);
   EXPECT_THAT(world_->List({.prefix = "a b+c=d&e/"}).value().objects,
