@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
 #include <filesystem>
 #include <fstream>
 #include <map>
+
 #include "common/host/posix/bucket/bucket_flags.h"
 #include "common/host/posix/bucket/store_fixture.h"
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+
 #include "common/host/posix/bucket/protocol/config.h"
 
 namespace weir::cloud {

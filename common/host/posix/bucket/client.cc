@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include "common/host/posix/bucket/protocol/store_api.h"
 
 namespace weir::cloud {

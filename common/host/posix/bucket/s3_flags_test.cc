@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+
 #include "common/host/posix/bucket/bucket_flags.h"
 #include "common/host/posix/bucket/s3/access_keys.h"
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <ranges>
+
 #include "common/flags/values.h"
 #include "common/security/sasl/base64.h"
 

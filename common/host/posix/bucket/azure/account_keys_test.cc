@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/host/posix/bucket/azure/account_keys.h"
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "common/host/posix/bucket/azure/account_keys.h"
 
 namespace weir::cloud::azure {
 namespace {

@@ -4,6 +4,7 @@
 #include <array>
 #include <ctime>
 #include <map>
+
 #include "common/host/posix/bucket/azure/shared_key.h"
 
 namespace weir::cloud::azure {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/host/posix/bucket/azure/api.h"
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
 #include <tuple>
+
+#include "common/host/posix/bucket/azure/api.h"
 #include "common/host/posix/bucket/azure/shared_key.h"
 #include "common/host/posix/bucket/azure/tokens.h"
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <utility>
+
 #include "common/host/endpoint.h"
 #include "common/host/posix/bucket/azure/account_keys.h"
 #include "common/host/posix/bucket/azure/api.h"

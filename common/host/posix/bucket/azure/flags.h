@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string_view>
+
 #include "common/host/posix/bucket/protocol/config.h"
 
 namespace weir::cloud::azure {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/host/posix/bucket/azure/flags.h"
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
 #include <tuple>
+
+#include "common/host/posix/bucket/azure/flags.h"
 
 namespace weir::cloud::azure {
 namespace {

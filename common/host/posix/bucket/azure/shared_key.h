@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+
 #include "common/host/posix/bucket/protocol/http_message.h"
 
 namespace weir::cloud::azure {

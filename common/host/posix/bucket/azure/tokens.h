@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+
 #include "common/host/posix/bucket/protocol/config.h"
 #include "common/host/posix/bucket/protocol/http_message.h"
 

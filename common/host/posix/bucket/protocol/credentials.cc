@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <ranges>
+
 #include "common/base/excerpt.h"
 #include "common/flags/values.h"
 

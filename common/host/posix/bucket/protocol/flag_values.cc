@@ -5,6 +5,7 @@
 #include <cctype>
 #include <ranges>
 #include <utility>
+
 #include "common/flags/values.h"
 
 namespace weir::cloud {

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+
 #include "common/host/posix/bucket/protocol/config.h"
 
 namespace weir::cloud {

@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <map>
 #include <string>
-
 #include <string_view>
+
 #include "common/base/bytes.h"
 
 namespace weir::cloud {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+
 #include "common/host/posix/bucket/protocol/response.h"
 #include "common/host/posix/bucket/protocol/xml.h"
 

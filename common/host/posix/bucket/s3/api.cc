@@ -3,6 +3,7 @@
 
 #include <map>
 #include <utility>
+
 #include "common/codec/big_endian.h"
 #include "common/codec/crc32c.h"
 #include "common/host/posix/bucket/s3/signature.h"
