@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/bucket/azure/account_keys.h"
 
+#include <algorithm>
 #include <cctype>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -58,8 +59,17 @@ NamedValues WithPartsOfConnectionStrings(const NamedValues& values) {
   return all;
 }
 
+// Such a token passes every check, until an upload is repeated after a lost response.
+bool CreatesButCannotOverwrite(std::string_view sas) {
+  return std::ranges::any_of(std::views::split(sas, '&'), [](auto each) {
+    const std::string_view field(each);
+    return field.starts_with("sp=") && field.contains('c') && !field.contains('w');
+  });
+}
+
 Result<Credentials> SasFrom(std::string_view text) {
   if (text.contains('?')) text.remove_prefix(text.find('?') + 1);
+  if (CreatesButCannotOverwrite(text)) return BadKeys("its SAS token needs the permissions rwdl");
   std::string sas;
   // The store would read a plus sign of the signature as a blank.
   for (const char c : text) sas += c == '+' ? "%2B" : std::string(1, c);

@@ -42,6 +42,7 @@ TEST(AzureKeys, AreRefusedWithoutBeingQuoted) {
       {"AccountName=other;AccountKey=hunter22", "not for the storage account shop"},
       {"AZURE_STORAGE_KEY=hunter2", "not Base64"},
       {"AZURE_STORAGE_SAS_TOKEN=sv=hunter2", "the whole query"},
+      {"sp=rcdl&sig=hunter2", "the permissions rwdl"},
       {"\xFF\xFEk", "UTF-16"}};
   for (const auto& [text, words] : cases) {
     const auto keys = ParseCredentials(text, "shop");
