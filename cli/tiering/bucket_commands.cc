@@ -99,13 +99,14 @@ host::Task<int> ListBackups(Cluster& cluster, Common common) {
 
 void AddScrub(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<ScrubOptions>();
-  CLI::App* scrub =
-      noun->add_subcommand("scrub", "Read the objects in the bucket and verify their checksums");
+  CLI::App* scrub = noun->add_subcommand(
+      "scrub", "Read the tiered records in the bucket and verify their checksums");
   scrub->add_option("--topic", options->topic, "Only this topic")->check(NotEmpty());
   scrub->add_flag("--wait", options->waits,
                   "Wait for the result; exit code 3 if an object is missing or corrupt");
   scrub->footer(
       "It downloads all that it checks, and replaces a scrub that is running.\n"
+      "It does not verify backups. Without --topic, a new one is taken if the newest is gone.\n"
       "Examples:\n"
       "  weir bucket scrub\n"
       "  weir bucket scrub --topic orders --wait");

@@ -40,6 +40,18 @@ TEST_F(ScrubTest, FindsMissingShortAndCorruptObjects) {
   EXPECT_TRUE(status().scrub.completed_at);
 }
 
+TEST_F(ScrubTest, ReplacesANewestBackupThatTheBucketHasLost) {
+  AddTopic("a").AppendObjects(1);
+  StartNode();
+  const auto is_backup = [](const auto& object) { return object.first.contains("/backups/"); };
+  const auto has_backup = [&] { return std::ranges::any_of(bucket_.objects(), is_backup); };
+  ASSERT_TRUE(world_.RunUntil(has_backup, kWindow));
+  world_.RunFor(kWindow / 20);
+  std::erase_if(bucket_.objects(), is_backup);
+  Scrub();
+  EXPECT_TRUE(world_.RunUntil(has_backup, kWindow / 20));
+}
+
 TEST_F(ScrubTest, GoesOnAfterADamagedPage) {
   TestRemoteLog& log = AddTopic("a");
   log.AppendObjects(20);

@@ -36,6 +36,7 @@ class Maintenance::Rounds {
   ~Rounds() { parts_.status.maintenance.reset(); }
 
   void FollowSettings();
+  void WakeSoon() { timer_.Set(parts_.host.clock.Now()); }
   RemoteScrubber& scrubber() { return scrubber_; }
 
  private:
@@ -68,7 +69,7 @@ Maintenance::Rounds::Rounds(const Parts& parts)
       timer_(parts.host.strand, [this] { Wake(); }),
       scope_(parts.host) {
   parts_.status.maintenance.emplace().since = parts_.host.clock.Now();
-  timer_.Set(parts_.host.clock.Now());
+  WakeSoon();
 }
 
 void Maintenance::Rounds::FollowSettings() {
@@ -76,7 +77,7 @@ void Maintenance::Rounds::FollowSettings() {
   if (std::exchange(schedule_, schedule) == schedule) return;
   sweep_scope_.reset();
   is_sweeping_ = false;
-  timer_.Set(parts_.host.clock.Now());
+  WakeSoon();
 }
 
 void Maintenance::Rounds::Wake() {
@@ -178,6 +179,8 @@ Result<void> Maintenance::StartScrub(std::optional<TopicId> topic) {
   if (!parts_.claim.is_owned()) return std::unexpected(parts_.claim.WhyNotOwned());
   if (!rounds_) return Fail(Error::Kind::kUnavailable, "another node maintains the bucket");
   rounds_->scrubber().StartOnDemand(topic);
+  // If the bucket has lost its newest backup, the next one is overdue.
+  if (!topic) rounds_->WakeSoon();
   return {};
 }
 
