@@ -100,7 +100,7 @@ class BucketProbe {
     if (!grouped) co_return std::unexpected(grouped.error());
     if (std::ranges::count(grouped->folders, folder_)) co_return Result<void>();
     co_return Fail(Error::Kind::kInvalid, "a listing with the delimiter '/' lacks the prefix " +
-                                              folder_ + "; the store must support ListObjectsV2");
+                                              folder_ + "; the store must support delimiters");
   }
 
   host::Task<Result<void>> DeleteProbe() {
