@@ -106,7 +106,7 @@ void AddScrub(CLI::App* noun, Invocation& invocation) {
                   "Wait for the result; exit code 3 if an object is missing or corrupt");
   scrub->footer(
       "It downloads all that it checks, and replaces a scrub that is running.\n"
-      "It does not verify backups. Without --topic, a new one is taken if the newest is gone.\n"
+      "It does not verify backups. A new one is taken after it ends.\n"
       "Examples:\n"
       "  weir bucket scrub\n"
       "  weir bucket scrub --topic orders --wait");

@@ -52,6 +52,18 @@ TEST_F(ScrubTest, ReplacesANewestBackupThatTheBucketHasLost) {
   EXPECT_TRUE(world_.RunUntil(has_backup, kWindow / 20));
 }
 
+TEST_F(ScrubTest, IsFollowedByOneBackup) {
+  AddTopic("a").AppendObjects(20);
+  StartNode();
+  world_.RunFor(kWindow / 20);
+  Scrub();
+  world_.RunFor(kWindow / 20);
+  const auto backed_up_at = status().backed_up_at;
+  EXPECT_TRUE(backed_up_at >= status().scrub.completed_at.value());
+  world_.RunFor(kWindow / 10);
+  EXPECT_EQ(status().backed_up_at, backed_up_at);
+}
+
 TEST_F(ScrubTest, GoesOnAfterADamagedPage) {
   TestRemoteLog& log = AddTopic("a");
   log.AppendObjects(20);

@@ -36,13 +36,14 @@ class Maintenance::Rounds {
   ~Rounds() { parts_.status.maintenance.reset(); }
 
   void FollowSettings();
-  void WakeSoon() { timer_.Set(parts_.host.clock.Now()); }
   RemoteScrubber& scrubber() { return scrubber_; }
 
  private:
+  void WakeSoon() { timer_.Set(parts_.host.clock.Now()); }
+  void RequestBackup();
   void Wake();
   // Returns the time of the backup from which the next one is scheduled.
-  host::Task<Result<WallTime>> BackUpIfDue();
+  host::Task<Result<WallTime>> BackUpIfDue(bool is_requested);
   host::Task<Result<SweepRound>> PrepareSweep(std::vector<BackupName> backups);
   host::Task<void> SweepAfterGrace(SweepRound round, WrittenBackup written);
   MaintenanceStatus& status() { return *parts_.status.maintenance; }
@@ -52,6 +53,7 @@ class Maintenance::Rounds {
   RemoteScrubber scrubber_;
   BackupRetention retention_;
   Sweeper sweeper_;
+  bool is_backup_requested_ = false;
   bool is_backing_up_ = false;
   bool is_sweeping_ = false;
   host::DeadlineTimer timer_;
@@ -63,7 +65,7 @@ class Maintenance::Rounds {
 Maintenance::Rounds::Rounds(const Parts& parts)
     : parts_(parts),
       schedule_(metadata::LossWindowOf(parts.metadata.image())),
-      scrubber_(parts.host, parts.metadata, parts.status),
+      scrubber_(parts.host, parts.metadata, parts.status, [this] { RequestBackup(); }),
       sweeper_(std::bind_front(&ClaimMonitor::Verify, &parts.claim),
                std::bind_front(&RemoteScrubber::Inspect, &scrubber_)),
       timer_(parts.host.strand, [this] { Wake(); }),
@@ -80,20 +82,31 @@ void Maintenance::Rounds::FollowSettings() {
   WakeSoon();
 }
 
+// The bucket may have lost the newest backup. And a repair uploads under new keys, so earlier
+// backups still refer to the damaged objects.
+void Maintenance::Rounds::RequestBackup() {
+  is_backup_requested_ = true;
+  WakeSoon();
+}
+
 void Maintenance::Rounds::Wake() {
   if (std::exchange(is_backing_up_, true)) return;
-  host::Spawn<Result<WallTime>>(BackUpIfDue(), [this](Result<WallTime> last) {
-    is_backing_up_ = false;
-    RecordOutcome(status().backup_error, last ? Result<void>() : std::unexpected(last.error()),
-                  "cannot back up the metadata to the bucket");
-    const Duration delay =
-        last ? schedule_.UntilBackup(*last, parts_.host.clock.WallNow()) : schedule_.retry_delay;
-    timer_.Set(parts_.host.clock.Now() + delay);
-  });
+  const bool is_requested = std::exchange(is_backup_requested_, false);
+  host::Spawn<Result<WallTime>>(
+      BackUpIfDue(is_requested), [this, is_requested](Result<WallTime> last) {
+        is_backing_up_ = false;
+        RecordOutcome(status().backup_error, last ? Result<void>() : std::unexpected(last.error()),
+                      "cannot back up the metadata to the bucket");
+        if (!last && is_requested) is_backup_requested_ = true;
+        if (last && is_backup_requested_) return WakeSoon();
+        const Duration delay = last ? schedule_.UntilBackup(*last, parts_.host.clock.WallNow())
+                                    : schedule_.retry_delay;
+        timer_.Set(parts_.host.clock.Now() + delay);
+      });
 }
 
 // The schedule comes from the bucket, so it survives restarts and changes of the node.
-host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue() {
+host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested) {
   const metadata::BucketClaim claim = parts_.metadata.image().bucket;
   auto backups = co_await ListBackups(scope_.store(), claim.origin);
   if (!backups) co_return std::unexpected(backups.error());
@@ -101,10 +114,11 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue() {
     const BackupName& newest = backups->back();
     status().backed_up_at = newest.taken_at;
     const Duration wait = schedule_.UntilBackup(newest.taken_at, parts_.host.clock.WallNow());
-    if (newest.IsOf(claim) && wait > Duration()) co_return newest.taken_at;
+    if (!is_requested && newest.IsOf(claim) && wait > Duration()) co_return newest.taken_at;
   }
   scrubber_.InspectDamaged();
-  scrubber_.StartIfDue(schedule_.listing_interval);
+  // A new scrub would replace the result that somebody is waiting for.
+  if (!is_requested) scrubber_.StartIfDue(schedule_.listing_interval);
   auto owned = co_await parts_.claim.Verify(scope_.store());
   if (!owned) co_return std::unexpected(owned.error());
   // Below the level that registers backups, one is written even if no sweep can follow it.
@@ -179,8 +193,6 @@ Result<void> Maintenance::StartScrub(std::optional<TopicId> topic) {
   if (!parts_.claim.is_owned()) return std::unexpected(parts_.claim.WhyNotOwned());
   if (!rounds_) return Fail(Error::Kind::kUnavailable, "another node maintains the bucket");
   rounds_->scrubber().StartOnDemand(topic);
-  // If the bucket has lost its newest backup, the next one is overdue.
-  if (!topic) rounds_->WakeSoon();
   return {};
 }
 

@@ -190,8 +190,13 @@ class ScrubPace {
 
 }  // namespace
 
-RemoteScrubber::RemoteScrubber(host::Host host, MetadataSource metadata, Status& status)
-    : host_(host), metadata_(std::move(metadata)), status_(status), inspection_scope_(host) {}
+RemoteScrubber::RemoteScrubber(host::Host host, MetadataSource metadata, Status& status,
+                               std::function<void()> after_scrub_on_demand)
+    : host_(host),
+      metadata_(std::move(metadata)),
+      status_(status),
+      after_scrub_on_demand_(std::move(after_scrub_on_demand)),
+      inspection_scope_(host) {}
 
 void RemoteScrubber::StartIfDue(Duration interval) {
   if (progress().is_running || ScrubRateOf(metadata_.image()) == 0) return;
@@ -229,6 +234,7 @@ host::Task<void> RemoteScrubber::ScrubAll(TaskScope& scope, std::optional<TopicI
   }
   progress().is_running = false;
   if (!progress().error) progress().completed_at = host_.clock.WallNow();
+  if (is_on_demand) after_scrub_on_demand_();
 }
 
 void RemoteScrubber::Inspect(const ScrubRange& range) {

@@ -31,7 +31,8 @@ class RemoteScrubber {
   static constexpr uint64_t kOnDemandBytesPerSecond = 64 << 20;
 
   // `status` has a MaintenanceStatus for as long as the scrubber exists.
-  RemoteScrubber(host::Host host, MetadataSource metadata, Status& status);
+  RemoteScrubber(host::Host host, MetadataSource metadata, Status& status,
+                 std::function<void()> after_scrub_on_demand);
 
   // Starts a background scrub, unless a scrub is running or the last one of all topics began less
   // than `interval` ago.
@@ -53,6 +54,7 @@ class RemoteScrubber {
   const host::Host host_;
   const MetadataSource metadata_;
   Status& status_;
+  const std::function<void()> after_scrub_on_demand_;
   std::optional<Instant> started_at_;
   std::set<ScrubRange> suspects_;
   bool is_inspecting_ = false;
