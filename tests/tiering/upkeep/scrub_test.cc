@@ -64,6 +64,20 @@ TEST_F(ScrubTest, IsFollowedByOneBackup) {
   EXPECT_EQ(status().backed_up_at, backed_up_at);
 }
 
+TEST_F(ScrubTest, DoesNotSucceedThroughALaterRepair) {
+  TestRemoteLog& log = AddTopic("a");
+  log.AppendObjects(2);
+  StartNode();
+  RunRound();
+  auto lost = bucket_.objects().extract(log.KeyOfObject(1));
+  Scrub();
+  EXPECT_FALSE(status().scrub.Failure(/*is_damage_listed=*/true));
+  EXPECT_TRUE(status().scrub.Failure(/*is_damage_listed=*/false));
+  bucket_.objects().insert(std::move(lost));
+  Scrub();
+  EXPECT_FALSE(status().scrub.Failure(/*is_damage_listed=*/false));
+}
+
 TEST_F(ScrubTest, GoesOnAfterADamagedPage) {
   TestRemoteLog& log = AddTopic("a");
   log.AppendObjects(20);

@@ -103,7 +103,8 @@ std::optional<Error> FirstFailure(const Reading& shard) {
   return std::nullopt;
 }
 
-void PutMaintenance(const MaintenanceStatus& status, Bucket::Maintenance& out) {
+void PutMaintenance(const MaintenanceStatus& status, bool is_damage_listed,
+                    Bucket::Maintenance& out) {
   out.set_backed_up_at_ms(status.backed_up_at.value_or(WallTime()).ms);
   out.set_backup_error(PrintableMessage(status.backup_error));
   out.set_swept_at_ms(status.swept_at.value_or(WallTime()).ms);
@@ -114,7 +115,7 @@ void PutMaintenance(const MaintenanceStatus& status, Bucket::Maintenance& out) {
   scrub.set_completed_at_ms(status.scrub.completed_at.value_or(WallTime()).ms);
   scrub.set_checked_objects(status.scrub.checked_objects);
   scrub.set_checked_bytes(status.scrub.checked_bytes);
-  scrub.set_error(PrintableMessage(status.scrub.error));
+  scrub.set_error(PrintableMessage(status.scrub.Failure(is_damage_listed)));
 }
 
 void AddNodeState(const Bucket::NodeState& state, Bucket& sum) {
@@ -208,10 +209,6 @@ Bucket DescribeShardBucket(const Reading& shard, NodeId node, const metadata::Im
   state.set_claim(ClaimOf(shard.status));
   state.set_error(PrintableMessage(FirstFailure(shard)));
   *part.mutable_usage() = ShardUsage(shard, std::nullopt);
-  if (shard.status.maintenance) {
-    part.mutable_maintenance()->set_node_id(node.value());
-    PutMaintenance(*shard.status.maintenance, *part.mutable_maintenance());
-  }
   for (const auto& [key, object] : shard.status.damaged) {
     const metadata::Topic* topic = image.topics.Find(object.partition.topic);
     if (topic == nullptr) continue;
@@ -223,6 +220,11 @@ Bucket DescribeShardBucket(const Reading& shard, NodeId node, const metadata::Im
     out.set_end_offset(object.end.value());
     out.set_missing(object.error.kind == Error::Kind::kNotFound);
     out.set_error(PrintableMessage(object.error));
+  }
+  if (shard.status.maintenance) {
+    part.mutable_maintenance()->set_node_id(node.value());
+    PutMaintenance(*shard.status.maintenance, !part.damaged_objects().empty(),
+                   *part.mutable_maintenance());
   }
   return part;
 }

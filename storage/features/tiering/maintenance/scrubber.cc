@@ -150,6 +150,7 @@ void RangeScrub::Report(const std::string& key, const Failure& failure) {
                << " of partition " << range_.partition.index << " of topic " << topic->name
                << " cannot be read from the bucket: " << error;
   }
+  parts_.progress.has_found_damage = true;
   parts_.status.AddDamaged(key, {range_.partition, failure.entry.base, failure.entry.end, error});
   if (parts_.status.damaged.contains(key)) reported_.insert(key);
 }

@@ -64,6 +64,16 @@ struct ScrubStatus {
   std::optional<WallTime> completed_at;
   // Why the last scrub was interrupted.
   std::optional<Error> error;
+  bool has_found_damage = false;
+
+  // A scrub has not succeeded because its findings are gone: it has skipped what a damaged
+  // manifest lists, and its backup may precede the repair.
+  std::optional<Error> Failure(bool is_damage_listed) const {
+    if (error || is_running || !has_found_damage || is_damage_listed) return error;
+    return Error{
+        Error::Kind::kUnavailable,
+        "it found damaged objects, which have since been repaired or removed; scrub again"};
+  }
 };
 
 // Of the shard that runs the maintenance loop.
