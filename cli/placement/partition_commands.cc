@@ -227,6 +227,12 @@ host::Task<int> TransferLeader(Cluster& cluster, Common common, TransferOptions 
     co_return Complain("only a replica in sync can lead " + options.partition + ": name one of " +
                        TextOf(ListOf(partition.isr())));
   }
+  const auto& preferred = partition.in_leader_racks();
+  if (!preferred.empty() && std::ranges::count(preferred, options.node) == 0) {
+    co_return Complain(
+        "that node is outside the topic's weir.leader.racks: change the setting, or name one of " +
+        TextOf(ListOf(preferred)));
+  }
   admin::ReassignPartitionsRequest request;
   auto* move = request.add_moves();
   move->set_name(partition.name());

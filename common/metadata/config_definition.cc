@@ -51,6 +51,8 @@ std::string RangeOf(const Definition& definition) {
              "; or empty";
     case Kind::kReplicas:
       return "\"*\", or a list of partition:node, as in 0:1,0:2; or empty";
+    case Kind::kRacks:
+      return "a list of racks, with commas, as in zone-a,zone-b; or empty";
     case Kind::kText:
       return "any text";
     case Kind::kOffsetReset:
@@ -87,6 +89,8 @@ bool IsInRange(const Definition& definition, std::string_view value) {
     }
     case Kind::kReplicas:
       return ParseReplicas(value).has_value();
+    case Kind::kRacks:
+      return std::ranges::count(ParseList(value), "") == 0;
     case Kind::kText:
       return true;
     case Kind::kOffsetReset:

@@ -21,7 +21,17 @@ inline constexpr size_t kConfigWordBytesMax = 255;
 inline constexpr size_t kConfigListBytesMax = size_t{256} << 10;
 
 struct ConfigDefinition {
-  enum class Kind { kNumber, kRatio, kBool, kOneOf, kListOf, kReplicas, kText, kOffsetReset };
+  enum class Kind {
+    kNumber,
+    kRatio,
+    kBool,
+    kOneOf,
+    kListOf,
+    kReplicas,
+    kText,
+    kOffsetReset,
+    kRacks
+  };
 
   std::string_view key;
   std::string_view default_value;
@@ -42,7 +52,9 @@ struct ConfigDefinition {
   // It is shown, and never set.
   bool is_fixed = false;
 
-  bool is_list() const { return kind == Kind::kListOf || kind == Kind::kReplicas; }
+  bool is_list() const {
+    return kind == Kind::kListOf || kind == Kind::kReplicas || kind == Kind::kRacks;
+  }
 };
 
 // Replicas whose copying is throttled while they are not in sync.

@@ -44,9 +44,12 @@ inline constexpr int32_t kElectionsLevel = 13;
 // From this one on a topic can name its schema context, and routes get pattern version 4. An
 // earlier node would decode their records in another way.
 inline constexpr int32_t kSchemaContextsLevel = 14;
+// From this one on a topic can prefer racks for its leaders, and mirrors copy roles and quotas. An
+// earlier controller would ignore the racks, and forget what a mirror has copied.
+inline constexpr int32_t kRacksLevel = 15;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kSchemaContextsLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kRacksLevel}};
   return supported;
 }
 

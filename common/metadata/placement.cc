@@ -43,6 +43,7 @@ struct Seat {
   NodeId node;
   bool is_away = false;
   bool is_marked = false;
+  bool is_in_leader_racks = false;
   size_t rack = 0;
   std::vector<Shelf> shelves;
   size_t next_shelf = 0;
@@ -78,13 +79,14 @@ struct Seat {
 // Deals the partitions out one by one, each time to whoever has the least.
 class Deal {
  public:
-  Deal(const Image& image, uint64_t seed) : seed_(seed) {
+  Deal(const Image& image, uint64_t seed, const LeaderRacks& leader_racks) : seed_(seed) {
     std::map<std::string, size_t> racks;
     for (NodeId id : PlaceableOrAway(image)) {
       const Node& node = *image.nodes.Find(id);
       Seat seat;
       seat.node = id;
       seat.is_away = !node.is_active();
+      seat.is_in_leader_racks = leader_racks.Contains(node.rack);
       seat.rack = racks.try_emplace(node.rack, racks.size()).first->second;
       for (const DirectoryId& directory : node.directories) {
         if (node.Offers(directory)) seat.shelves.push_back({directory});
@@ -160,14 +162,16 @@ class Deal {
   }
 
  private:
-  using Rank = std::tuple<size_t, bool, int32_t, int32_t, int32_t, uint64_t>;
+  using Rank = std::tuple<size_t, bool, bool, int32_t, int32_t, int32_t, uint64_t>;
 
   // Whoever is there would be preferred for all that is made while the others are away, and lead it
   // for good: so the one comes first that is preferred for least.
   void PreferEvenly(std::vector<size_t>& taken) const {
     auto is_away = [this](size_t at) { return seats_[at].is_away || seats_[at].is_marked; };
     if (std::ranges::none_of(taken, is_away)) return;
-    auto leaders = [this](size_t at) { return seats_[at].leaders; };
+    auto leaders = [this](size_t at) {
+      return std::pair(!seats_[at].is_in_leader_racks, seats_[at].leaders);
+    };
     std::ranges::iter_swap(taken.begin(), std::ranges::min_element(taken, {}, leaders));
   }
 
@@ -181,6 +185,7 @@ class Deal {
     int32_t old = !evens_out ? 0 : leads ? seat.old_leaders : seat.old_replicas;
     return {rack_uses[seat.rack],
             seat.is_away || seat.is_marked,
+            leads && !seat.is_in_leader_racks,
             leads ? seat.leaders : 0,
             seat.replicas,
             old,
@@ -217,14 +222,16 @@ std::vector<NodeId> PlaceableOrAway(const Image& image) {
 }
 
 std::vector<std::vector<Replica>> Place(const Image& image, int32_t partition_count,
-                                        int32_t replication_factor, uint64_t seed) {
-  Deal deal(image, seed);
+                                        int32_t replication_factor, uint64_t seed,
+                                        const LeaderRacks& leader_racks) {
+  Deal deal(image, seed, leader_racks);
   CHECK_GE(partition_count, 0);
   CHECK_GE(replication_factor, 1);
   CHECK_LE(static_cast<size_t>(replication_factor), deal.size());
   CHECK_GT(deal.active(), 0u);
   // Each full round gives every node one leader; only what is left over can even out old load.
-  int32_t left_over = partition_count % static_cast<int32_t>(deal.active());
+  int32_t left_over = !leader_racks.empty() ? partition_count
+                                            : partition_count % static_cast<int32_t>(deal.active());
   if (left_over > 0 || deal.has_shelves_to_choose()) deal.CountOldLoad(image);
   std::vector<std::vector<Replica>> placed;
   placed.reserve(static_cast<size_t>(partition_count));
@@ -237,7 +244,7 @@ std::vector<std::vector<Replica>> Place(const Image& image, int32_t partition_co
 std::vector<std::vector<Replica>> PlaceMore(const Image& image, const TopicId& topic,
                                             int32_t partition_count, int32_t replication_factor,
                                             uint64_t seed) {
-  Deal deal(image, seed);
+  Deal deal(image, seed, LeaderRacks(image, topic));
   CHECK_GE(partition_count, 0);
   CHECK_GE(replication_factor, 1);
   CHECK_LE(static_cast<size_t>(replication_factor), deal.size());
@@ -277,7 +284,9 @@ std::optional<Replica> Relocation::Next(const PartitionId& id, const Partition& 
   for (const Replica& replica : kept) {
     if (const Node* node = image_.nodes.Find(replica.node)) ++rack_uses[node->rack];
   }
-  using Rank = std::tuple<int32_t, bool, int32_t, uint64_t>;
+  const LeaderRacks leader_racks(image_, id.topic);
+  const bool needs_leader = leader_racks.NodesAmong(image_, kept).empty();
+  using Rank = std::tuple<int32_t, bool, bool, int32_t, uint64_t>;
   std::optional<Rank> least;
   NodeId best = kNoNode;
   for (const auto& [node, replicas] : replicas_) {
@@ -285,7 +294,9 @@ std::optional<Replica> Relocation::Next(const PartitionId& id, const Partition& 
     if (std::ranges::count(kept, node, &Replica::node)) continue;
     // Chance comes last: what leaves one node together does not stay together.
     uint64_t chance = Mix(ChanceOf(id) ^ Mix(static_cast<uint64_t>(node.value())));
-    Rank rank{rack_uses[image_.nodes.Find(node)->rack], node == from, replicas, chance};
+    const std::string& rack = image_.nodes.Find(node)->rack;
+    Rank rank{rack_uses[rack], needs_leader && !leader_racks.Contains(rack), node == from, replicas,
+              chance};
     if (least && *least <= rank) continue;
     least = rank;
     best = node;

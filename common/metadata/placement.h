@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/metadata/image.h"
+#include "common/metadata/leader_racks.h"
 
 namespace weir::metadata {
 
@@ -26,7 +27,8 @@ std::vector<NodeId> PlaceableOrAway(const Image& image);
 // on a node that is away where another of its rack is not. `replication_factor` is at most the
 // number of nodes that are placeable or away, of which one is active (CHECK).
 std::vector<std::vector<Replica>> Place(const Image& image, int32_t partition_count,
-                                        int32_t replication_factor, uint64_t seed);
+                                        int32_t replication_factor, uint64_t seed,
+                                        const LeaderRacks& leader_racks = {});
 
 // The same for partitions that are added to `topic`: whoever has least of it already comes first.
 std::vector<std::vector<Replica>> PlaceMore(const Image& image, const TopicId& topic,
@@ -42,8 +44,9 @@ class Relocation {
   explicit Relocation(const Image& image);
 
   // In the place of the one on `from`, beside `kept`, on a node that has none of the partition yet:
-  // in a rack that `kept` is not in, if there is one, and there on the node that has least. If none
-  // is better, `from` itself, in another of its directories; nothing if it may not have one either.
+  // in a rack that `kept` is not in, if there is one, and preferably in a leader rack, and there on
+  // the node that has least. If none is better, `from` itself, in another of its directories;
+  // nothing if it may not have one either.
   std::optional<Replica> Next(const PartitionId& id, const Partition& partition, NodeId from,
                               const std::vector<Replica>& kept);
 

@@ -248,6 +248,7 @@ ElectionConfig ElectionConfigOf(const Image& image, const TopicId& topic) {
   config.unclean_leader_election = reading.Bool("unclean.leader.election.enable");
   config.durability =
       reading.Text("weir.durability") == "cache" ? Durability::kCache : Durability::kFlush;
+  config.leader_racks = LeaderRacks(image, topic);
   return config;
 }
 

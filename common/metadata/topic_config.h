@@ -11,6 +11,7 @@
 #include "common/base/error_code.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/image.h"
+#include "common/metadata/leader_racks.h"
 
 namespace weir::metadata {
 
@@ -91,6 +92,7 @@ struct ElectionConfig {
   int32_t min_insync_replicas = 1;
   bool unclean_leader_election = false;
   Durability durability = Durability::kFlush;
+  LeaderRacks leader_racks = {};
 
   bool operator==(const ElectionConfig&) const = default;
 };

@@ -417,6 +417,14 @@ const std::vector<Definition>& Table() {
        "How long the cluster waits for a failed data directory before it recreates its replicas "
        "elsewhere. Cluster-wide only. Milliseconds, 0 to 31536000000; -1 waits forever.",
        true},
+      {"weir.leader.racks",
+       "",
+       Kind::kRacks,
+       0,
+       0,
+       {},
+       "The racks whose replicas are preferred as leaders, with commas. Other replicas lead while "
+       "none of those can. Empty: all racks."},
       {"weir.schema.validation.mode",
        "enforce",
        Kind::kOneOf,

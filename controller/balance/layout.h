@@ -24,7 +24,7 @@ struct Node {
 
 struct Partition {
   PartitionId id;
-  // One at least; the first leads.
+  // One at least; the first that may lead does.
   std::vector<Seat> seats;
   int64_t size_bytes = 0;
   // From producers and to consumers, in bytes a second.
@@ -35,6 +35,8 @@ struct Partition {
   // The part of `size_bytes` that is also in the bucket. A new replica does not copy it, but grows
   // to the same size.
   int64_t uploaded_bytes = 0;
+  // As Node::rack. Empty if its topic prefers none that has a node.
+  std::vector<size_t> leader_racks = {};
 
   int64_t copy_bytes() const { return size_bytes - uploaded_bytes; }
   bool IsOn(Seat seat) const { return std::ranges::find(seats, seat) != seats.end(); }
@@ -45,6 +47,26 @@ struct Partition {
 struct Layout {
   std::vector<Node> nodes;
   std::vector<Partition> partitions;
+
+  bool IsInLeaderRacks(const Partition& partition, Seat seat) const {
+    return std::ranges::count(partition.leader_racks, nodes[seat].rack) > 0;
+  }
+  ptrdiff_t CountInLeaderRacks(const Partition& partition) const {
+    return std::ranges::count_if(partition.seats,
+                                 [&](Seat seat) { return IsInLeaderRacks(partition, seat); });
+  }
+  bool MayLead(const Partition& partition, Seat seat) const {
+    return partition.leader_racks.empty() || IsInLeaderRacks(partition, seat) ||
+           CountInLeaderRacks(partition) == 0;
+  }
+  Seat LeaderOf(const Partition& partition) const {
+    return *std::ranges::find_if(partition.seats,
+                                 [&](Seat seat) { return MayLead(partition, seat); });
+  }
+  void PutLeaderFirst(Partition& partition) const {
+    std::iter_swap(partition.seats.begin(),
+                   std::ranges::find(partition.seats, LeaderOf(partition)));
+  }
 };
 
 }  // namespace weir::balance

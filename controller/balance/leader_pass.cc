@@ -19,7 +19,7 @@ Scales ScalesOf(const Layout& layout, double tolerance) {
   std::vector<Weight> loads(layout.nodes.size());
   Weight share{};
   for (const Partition& partition : layout.partitions) {
-    Add(loads[partition.seats.front()], WeightOf(partition));
+    Add(loads[layout.LeaderOf(partition)], WeightOf(partition));
     Add(share, WeightOf(partition));
   }
   for (double& total : share) total /= static_cast<double>(loads.size());
@@ -29,7 +29,7 @@ Scales ScalesOf(const Layout& layout, double tolerance) {
 class LeaderPass {
  public:
   LeaderPass(Layout& layout, double tolerance)
-      : scales_(ScalesOf(layout, tolerance)), holdings_(layout) {}
+      : layout_(layout), scales_(ScalesOf(layout, tolerance)), holdings_(layout) {}
 
   Passed Run(int64_t looks_max) && {
     const bool has_changed = scales_.RelieveAll(
@@ -59,7 +59,7 @@ class LeaderPass {
       Partition& partition = holdings_.NextOn(seat);
       const Seat from = partition.seats.front();
       for (Seat to : std::span(partition.seats).subspan(1)) {
-        if (from != seat && to != seat) continue;
+        if ((from != seat && to != seat) || !layout_.MayLead(partition, to)) continue;
         if (!scales_.IsFuller(from, to, kCount) && !scales_.IsFuller(from, to, kTraffic)) continue;
         handovers.push_back({&partition, from, to, scales_.Gain(from, to, WeightOf(partition))});
       }
@@ -91,6 +91,7 @@ class LeaderPass {
     std::iter_swap(partition.seats.begin(), std::ranges::find(partition.seats, to));
   }
 
+  const Layout& layout_;
   Scales scales_;
   Holdings holdings_;
 };
@@ -98,6 +99,9 @@ class LeaderPass {
 }  // namespace
 
 Passed EvenLeaders(Layout& layout, double tolerance, int64_t looks_max) {
+  for (Partition& partition : layout.partitions) {
+    if (!partition.is_pinned) layout.PutLeaderFirst(partition);
+  }
   return LeaderPass(layout, tolerance).Run(looks_max);
 }
 

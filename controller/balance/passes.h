@@ -13,8 +13,9 @@ struct Passed {
   int64_t looks = 0;
 };
 
-// Spreads crowded partitions over racks; then evens out replicas, their bytes, and what is produced
-// to them. `origin` says where a replica costs no copy.
+// Gives partitions a replica in their leader racks, and spreads crowded ones over racks; then evens
+// out replicas, their bytes, and what is produced to them. `origin` says where a replica costs no
+// copy.
 Passed EvenReplicas(Layout& layout, const Layout& origin, double tolerance, int64_t looks_max);
 
 // Evens out leaders, and what they send, by the order of each partition's replicas alone.

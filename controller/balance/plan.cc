@@ -39,8 +39,8 @@ std::vector<Load> LoadsOf(const Layout& layout) {
       loads[seat].size_bytes += partition.size_bytes;
       loads[seat].received += partition.produced;
     }
-    ++loads[partition.seats.front()].leaders;
-    loads[partition.seats.front()].sent += partition.sent();
+    ++loads[layout.LeaderOf(partition)].leaders;
+    loads[layout.LeaderOf(partition)].sent += partition.sent();
   }
   return loads;
 }

@@ -126,6 +126,30 @@ TEST(Plan, GivesAnAddedNodeItsShareAndMovesNothingElse) {
   EXPECT_EQ(plan.copy_bytes, 900 * kMiB);
 }
 
+TEST(Plan, SharesLeadersAmongTheNodesOfTheirRacks) {
+  Layout layout = WithNodes(3, 3);
+  Put(layout, 12, {.seats = {0, 1, 2}, .leader_racks = {1, 2}});
+  const Plan plan = PlanFor(layout, {});
+  EXPECT_EQ(Each(plan.before, &Load::leaders), (std::vector<double>{0, 12, 0}));
+  EXPECT_EQ(Each(plan.after, &Load::leaders), (std::vector<double>{0, 6, 6}));
+}
+
+TEST(Plan, PutsEveryLeaderInItsRacksAndThenRests) {
+  for (uint64_t seed = 1; seed <= 100; ++seed) {
+    SCOPED_TRACE(seed);
+    Layout layout = Wild(seed);
+    for (size_t i = 0; i < layout.partitions.size(); i += 2)
+      layout.partitions[i].leader_racks = {layout.nodes.back().rack};
+    const Plan plan = PlanFor(layout, {});
+    const Layout after = After(layout, plan);
+    for (const Partition& each : after.partitions) {
+      if (each.is_pinned || each.leader_racks.empty()) continue;
+      ASSERT_EQ(after.nodes[each.seats.front()].rack, each.leader_racks.front());
+    }
+    if (!plan.is_cut_short) EXPECT_EQ(PlanFor(after, {}).changes.size(), 0U);
+  }
+}
+
 TEST(Plan, CountsOnlyWhatIsNotUploadedAsCopied) {
   Layout layout = WithNodes(4, 1);
   Put(layout, 12, {.seats = {0, 1, 2}, .size_bytes = 100 * kMiB, .uploaded_bytes = 99 * kMiB});

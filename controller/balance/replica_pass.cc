@@ -48,8 +48,7 @@ class ReplicaPass {
   Passed Run(int64_t looks_max) && {
     bool has_spread = false;
     for (Partition& partition : layout_.partitions) {
-      while (!partition.is_pinned && racks_.IsCrowded(partition) && Spread(partition))
-        has_spread = true;
+      if (!partition.is_pinned && RepairRacks(partition)) has_spread = true;
     }
     // The holdings do not know of that: the next pass goes on.
     if (has_spread) return {true, 0};
@@ -66,12 +65,26 @@ class ReplicaPass {
     Route back() const { return {to, from}; }
   };
 
-  bool Spread(Partition& partition) {
+  bool RepairRacks(Partition& partition) {
+    const auto enters_leader_racks = [&](Route route) {
+      return layout_.IsInLeaderRacks(partition, route.to);
+    };
+    const auto spreads = [&](Route route) {
+      return racks_.CrowdingAdded(partition, route.from, route.to) < 0;
+    };
+    bool has_moved = !partition.leader_racks.empty() &&
+                     layout_.CountInLeaderRacks(partition) == 0 &&
+                     MoveOneThat(partition, enters_leader_racks);
+    while (racks_.IsCrowded(partition) && MoveOneThat(partition, spreads)) has_moved = true;
+    return has_moved;
+  }
+
+  template <class Helps>
+  bool MoveOneThat(Partition& partition, Helps helps) {
     std::vector<Route> routes;
     for (const auto& [surplus, to] : scales_.ranking(kCount)) {
       for (Seat from : partition.seats) {
-        if (racks_.CrowdingAdded(partition, from, to) < 0 && MayTake(partition, {from, to}))
-          routes.push_back({from, to});
+        if (helps({from, to}) && MayTake(partition, {from, to})) routes.push_back({from, to});
       }
       if (routes.size() >= Holdings::kGlance) break;
     }
@@ -160,7 +173,10 @@ class ReplicaPass {
   }
 
   bool MayTake(const Partition& partition, Route route) const {
-    return !partition.IsOn(route.to) &&
+    const bool leaves_leader_racks = layout_.IsInLeaderRacks(partition, route.from) &&
+                                     !layout_.IsInLeaderRacks(partition, route.to) &&
+                                     layout_.CountInLeaderRacks(partition) == 1;
+    return !partition.IsOn(route.to) && !leaves_leader_racks &&
            racks_.CrowdingAdded(partition, route.from, route.to) <= 0 &&
            CopiedTo(partition, route.to) < layout_.nodes[route.to].room_bytes;
   }

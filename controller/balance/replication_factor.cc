@@ -63,7 +63,9 @@ void SetReplicationFactors(Layout& layout, const std::map<TopicId, size_t>& fact
   Resizer resizer(layout);
   for (Partition& partition : layout.partitions) {
     const auto factor = factors.find(partition.id.topic);
-    if (factor != factors.end()) resizer.Resize(partition, factor->second);
+    if (factor == factors.end()) continue;
+    if (partition.seats.size() > factor->second) layout.PutLeaderFirst(partition);
+    resizer.Resize(partition, factor->second);
   }
 }
 

@@ -4,6 +4,8 @@
 #include <set>
 #include <string>
 
+#include "common/base/concat.h"
+#include "common/base/excerpt.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
 #include "common/metadata/tiering.h"
@@ -49,12 +51,35 @@ Answer<void> CheckTurningOff(const metadata::Image& tip, const metadata::Image& 
 
 }  // namespace
 
-Answer<void> CheckValidationLevel(const metadata::Image& tip, std::string_view key) {
+Answer<void> CheckSettingLevel(const metadata::Image& tip, std::string_view key) {
+  if (key.ends_with(".racks"))
+    return metadata::RequireLevel(tip, metadata::kRacksLevel, "the settings of racks");
   if (key.ends_with(".context.name"))
     return metadata::RequireLevel(tip, metadata::kSchemaContextsLevel,
                                   "the schema contexts of topics");
   if (!key.starts_with("confluent.") && !key.starts_with("weir.schema.validation.")) return {};
   return metadata::RequireLevel(tip, metadata::kSchemasLevel, "the settings of schema validation");
+}
+
+Answer<void> CheckLeaderRacks(const metadata::Image& tip, const metadata::Image& wanted,
+                              const TopicId& topic) {
+  std::set<std::string_view> racks;
+  for (const auto& [id, node] : tip.nodes) {
+    if (!node.rack.empty()) racks.insert(node.rack);
+  }
+  const metadata::LeaderRacks before(tip, topic);
+  const std::string list =
+      metadata::EffectiveTopicConfig(wanted, topic, metadata::kLeaderRacksKey).value;
+  for (const std::string_view rack : metadata::ParseList(list)) {
+    if (racks.contains(rack) || before.Contains(rack)) continue;
+    std::string known;
+    for (const std::string_view each : racks) known = metadata::WithItems(known, each);
+    return Refuse(ErrorCode::kInvalidConfig,
+                  Concat("weir.leader.racks names \"", rack, "\", and no node is in that rack: ",
+                         known.empty() ? "start the nodes with --rack"
+                                       : "choose from " + Excerpt(known, 200)));
+  }
+  return {};
 }
 
 Answer<void> CheckTieringChange(const metadata::Image& tip, const metadata::Image& wanted,

@@ -10,9 +10,12 @@
 
 namespace weir::decide {
 
-// UNSUPPORTED_VERSION for a setting of schema validation, while a node that would ignore it may
-// still be running.
-Answer<void> CheckValidationLevel(const metadata::Image& tip, std::string_view key);
+// UNSUPPORTED_VERSION for a setting, while a process that would ignore it may still be running.
+Answer<void> CheckSettingLevel(const metadata::Image& tip, std::string_view key);
+
+// INVALID_CONFIG if `wanted` adds a leader rack that no node is in. The nil topic is the cluster.
+Answer<void> CheckLeaderRacks(const metadata::Image& tip, const metadata::Image& wanted,
+                              const TopicId& topic);
 
 // `wanted` is `tip` with other configs. Whatever makes them smaller is allowed, however large they
 // are.

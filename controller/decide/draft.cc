@@ -45,6 +45,7 @@ ElectionRules RulesUnder(const metadata::ElectionConfig& config, const metadata:
   };
   rules.min_insync = metadata::EffectiveMinInsync(config, partition);
   rules.may_be_unclean = config.unclean_leader_election;
+  rules.in_leader_racks = config.leader_racks.NodesAmong(image, partition.replicas);
   rules.awaits_last_leader =
       metadata::HasElectionsLevel(image) && metadata::FollowerWaitOf(image) > Duration();
   return rules;

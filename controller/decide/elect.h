@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "common/metadata/leader_racks.h"
 #include "common/metadata/topic.h"
 
 namespace weir::decide {
@@ -25,6 +26,8 @@ struct ElectionRules {
   bool may_be_unclean = false;
   // A leader acknowledges acks=1 without the replicas that have left the ISR, so they wait for it.
   bool awaits_last_leader = false;
+  // These replicas come before the others in the order of preference.
+  std::vector<NodeId> in_leader_racks = {};
 };
 
 // `partition` with `leaving` out of its ISR: those that leave an ISR that is then below its minimum
@@ -65,6 +68,9 @@ inline metadata::Partition Elect(metadata::Partition partition, const ElectionRu
   };
   auto stays = [&](NodeId node) { return !rules.is_draining || !rules.is_draining(node); };
   auto pick = [&](auto&& fits) {
+    for (const NodeId node : rules.in_leader_racks) {
+      if (fits(node) && may_lead(node)) return node;
+    }
     for (const metadata::Replica& replica : partition.replicas) {
       if (fits(replica.node) && may_lead(replica.node)) return replica.node;
     }
@@ -155,10 +161,11 @@ inline metadata::Partition WithoutLogOf(NodeId node, const metadata::Partition& 
   return left;
 }
 
-// The preferred replica, the first, leads, if it may; else the same partition.
+// The preferred replica leads, if it may; else the same partition.
 inline metadata::Partition ElectPreferred(metadata::Partition partition,
                                           const ElectionRules& rules) {
-  const metadata::Replica& preferred = partition.replicas.front();
+  const metadata::Replica& preferred =
+      *partition.ReplicaOn(metadata::PreferredLeaderAmong(rules.in_leader_racks, partition));
   bool is_draining = rules.is_draining && rules.is_draining(preferred.node);
   if (partition.leader == preferred.node || !partition.IsInSync(preferred.node) || is_draining ||
       !rules.may_lead(preferred)) {

@@ -24,12 +24,13 @@ Election Left(const PartitionName& name, const Partition& partition, ErrorCode c
 
 Election ElectPreferred(Draft& draft, const PartitionName& name, const PartitionId& id,
                         const Partition& known) {
-  NodeId preferred = known.replicas.front().node;
+  const ElectionRules rules = draft.RulesFor(id, known);
+  const NodeId preferred = metadata::PreferredLeaderAmong(rules.in_leader_racks, known);
   std::string node = "node " + std::to_string(preferred.value());
   if (known.leader == preferred) {
     return Left(name, known, ErrorCode::kElectionNotNeeded, node + " leads it already");
   }
-  Partition elected = ElectPreferred(known, draft.RulesFor(id, known));
+  Partition elected = ElectPreferred(known, rules);
   if (elected.leader != preferred) {
     std::string why = known.IsInSync(preferred) ? " is not active, or is draining"
                                                 : " is not in sync: wait until it has caught up";

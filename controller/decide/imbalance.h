@@ -12,6 +12,7 @@
 
 #include "common/base/time.h"
 #include "common/metadata/image.h"
+#include "controller/decide/election_configs.h"
 
 namespace weir::decide {
 
@@ -32,7 +33,11 @@ class Imbalance {
   void Activate(const metadata::Image& image, Instant now);
 
   // The partition is so from `now` on; null: it is gone.
-  void Changed(const PartitionId& id, const metadata::Partition* partition, Instant now);
+  void Changed(const metadata::Image& image, const PartitionId& id,
+               const metadata::Partition* partition, Instant now);
+  // A topic's leader racks, or a node's rack, can give unchanged partitions another preferred
+  // replica.
+  void FollowRacks(const metadata::Image& before, const metadata::Image& after, Instant now);
 
   // Those whose time has come, and no more of them than one pass may have. Each waits anew then: it
   // is forgotten once its preferred replica leads, and may not be able to.
@@ -43,6 +48,7 @@ class Imbalance {
 
  private:
   const Config config_;
+  ElectionConfigs topic_configs_;
   std::map<PartitionId, Instant> deadlines_;
   // Invariant: holds exactly the deadlines of deadlines_.
   std::set<std::pair<Instant, PartitionId>> queue_;

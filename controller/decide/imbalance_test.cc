@@ -25,7 +25,7 @@ Instant At(Duration time) { return Instant() + time; }
 class ImbalanceOf : public testing::Test {
  protected:
   void Change(int32_t number, const metadata::Partition& partition, Duration when) {
-    imbalance.Changed(Numbered(number), &partition, At(when));
+    imbalance.Changed({}, Numbered(number), &partition, At(when));
   }
   Imbalance imbalance{{.patience = seconds(60), .pass_most = 2, .pause = seconds(1)}};
 };
@@ -71,7 +71,7 @@ TEST_F(ImbalanceOf, WhatIsInBalanceOrGoneIsForgotten) {
   Change(1, LedBy(2), seconds(0));
   Change(2, LedBy(2), seconds(0));
   Change(0, LedBy(1), seconds(1));
-  imbalance.Changed(Numbered(1), nullptr, At(seconds(1)));
+  imbalance.Changed({}, Numbered(1), nullptr, At(seconds(1)));
   Change(2, LedBy(-1, {}), seconds(1));
   EXPECT_EQ(imbalance.NextDeadline(), Instant::Never());
 }

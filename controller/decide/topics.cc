@@ -80,6 +80,13 @@ Answer<void> CheckShape(const metadata::Image& tip, const Shape& shape) {
 
 using Places = std::vector<std::vector<metadata::Replica>>;
 
+metadata::LeaderRacks LeaderRacksOf(const metadata::Image& tip, const CreateTopic& command) {
+  for (const auto& [key, value] : command.configs) {
+    if (key == metadata::kLeaderRacksKey) return metadata::LeaderRacks(value);
+  }
+  return {tip, TopicId()};
+}
+
 // Where the caller wants the partitions, or where there is room.
 Answer<Places> PlacesFor(const metadata::Image& tip, const CreateTopic& command,
                          const Shape& shape) {
@@ -87,7 +94,8 @@ Answer<Places> PlacesFor(const metadata::Image& tip, const CreateTopic& command,
     if (auto fits = CheckReplication(tip, shape.replicas); !fits) {
       return std::unexpected(fits.error());
     }
-    return metadata::Place(tip, shape.partitions, shape.replicas, command.seed);
+    return metadata::Place(tip, shape.partitions, shape.replicas, command.seed,
+                           LeaderRacksOf(tip, command));
   }
   if (command.partition_count != 0 || command.replication_factor != 0) {
     return Refuse(ErrorCode::kInvalidRequest,
@@ -135,7 +143,7 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
                           "a request sets " + std::to_string(kConfigsMax) + " configs at most");
   }
   for (const auto& [key, value] : command.configs) {
-    if (auto allowed = CheckValidationLevel(tip, key); !allowed) {
+    if (auto allowed = CheckSettingLevel(tip, key); !allowed) {
       return {std::nullopt, std::unexpected(allowed.error())};
     }
     if (auto valid = metadata::ValidateTopicConfig(key, value); !valid) {
@@ -155,6 +163,9 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
   }
   if (auto fits = CheckConfigsTogether(tip, draft.image(), topic.id); !fits) {
     return {std::nullopt, std::unexpected(fits.error())};
+  }
+  if (auto known = CheckLeaderRacks(tip, draft.image(), topic.id); !known) {
+    return {std::nullopt, std::unexpected(known.error())};
   }
   if (auto allowed = CheckTieringChange(tip, draft.image(), topic.id); !allowed) {
     return {std::nullopt, std::unexpected(allowed.error())};

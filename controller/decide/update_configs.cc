@@ -159,9 +159,12 @@ Decision Decide(const metadata::Image& tip, const UpdateConfigs& command, Now) {
     }
   }
   for (const auto& [key, value] : change->set) {
-    if (auto allowed = CheckValidationLevel(tip, key); !allowed) {
+    if (auto allowed = CheckSettingLevel(tip, key); !allowed) {
       return {std::nullopt, std::unexpected(allowed.error())};
     }
+  }
+  if (auto known = CheckLeaderRacks(tip, wanted, topic.value_or(TopicId())); !known) {
+    return {std::nullopt, std::unexpected(known.error())};
   }
   if (auto allowed = CheckTieringConfigs(tip, wanted, *change); !allowed) {
     return {std::nullopt, std::unexpected(allowed.error())};

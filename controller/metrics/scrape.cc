@@ -89,14 +89,15 @@ struct Census {
   size_t in_sync = 0;
   size_t led_by_preferred = 0;
 
-  void Add(const metadata::Partition& partition, const metadata::ElectionConfig& config) {
+  void Add(const Image& image, const metadata::Partition& partition,
+           const metadata::ElectionConfig& config) {
     leaderless += partition.leader == kNoNode;
     under_replicated += partition.is_under_replicated();
     under_min_isr += std::ssize(partition.isr) < EffectiveMinInsync(config, partition);
     moving += partition.is_moving();
     replicas += partition.replicas.size();
     in_sync += partition.isr.size();
-    led_by_preferred += partition.leader == partition.replicas.front().node;
+    led_by_preferred += partition.leader == config.leader_racks.PreferredLeaderOf(image, partition);
   }
 };
 
@@ -118,8 +119,8 @@ void PutTopic(Sheet& sheet, const Image& image, const metadata::Topic& topic, De
   Census untold;
   image.ForEachPartition(topic.id, [&](const PartitionId& id,
                                        const metadata::Partition& partition) {
-    all->Add(partition, config);
-    untold.Add(partition, config);
+    all->Add(image, partition, config);
+    untold.Add(image, partition, config);
     if (detail == Detail::kTopics) return;
     const Labels labels = {{"topic", topic.name}, {"partition", std::to_string(id.index.value())}};
     PutReplicas(sheet, std::exchange(untold, {}), labels);

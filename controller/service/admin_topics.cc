@@ -7,6 +7,7 @@
 
 #include "common/access/security_services.h"
 #include "common/metadata/config_definition.h"
+#include "common/metadata/leader_racks.h"
 #include "common/metadata/mirror.h"
 #include "common/metadata/route.h"
 #include "common/metadata/share_config.h"
@@ -101,6 +102,8 @@ admin::v1::Partition Describe(const Image& image, const std::string& topic, cons
   for (NodeId node : partition.adding) out.add_adding(node.value());
   for (NodeId node : partition.removing) out.add_removing(node.value());
   for (NodeId node : partition.outdated) out.add_outdated(node.value());
+  for (NodeId node : metadata::LeaderRacks(image, id.topic).NodesAmong(image, partition.replicas))
+    out.add_in_leader_racks(node.value());
   out.set_why_leaderless(decide::WhyLeaderless(image, id, partition));
   return out;
 }

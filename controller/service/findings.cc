@@ -319,6 +319,23 @@ void FindPartitions(const HealthFacts& facts, Findings& findings) {
   }
 }
 
+void FindMisplacedLeaders(const HealthFacts& facts, Findings& findings) {
+  Complaint outside(facts.image);
+  for (const auto& [topic, named] : facts.image.topics) {
+    const metadata::LeaderRacks racks(facts.image, topic);
+    if (racks.empty()) continue;
+    facts.image.ForEachPartition(topic, [&](const PartitionId& id, const auto& partition) {
+      if (racks.NodesAmong(facts.image, partition.replicas).empty()) outside.Add(id);
+    });
+  }
+  if (outside.empty()) return;
+  Add(findings, kWarning, "no_replica_in_leader_racks", "",
+      outside.ToString() +
+          " no replica in the racks of weir.leader.racks. Run weir cluster rebalance, or change "
+          "the "
+          "setting if those racks have no node in service");
+}
+
 void FindFeatures(const HealthFacts& facts, Findings& findings) {
   for (const metadata::FeatureRange& ours : facts.features) {
     const int32_t* known = facts.image.features.Find(ours.name);
@@ -373,9 +390,10 @@ std::string Legible(const std::string& bytes, size_t bytes_max) {
 
 Findings Examine(const HealthFacts& facts, const std::vector<FindProblems>& of_features) {
   Findings found;
-  for (auto* find : {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
-                     FindPartitions, FindSlowHandovers, FindStuckStableOffsets, FindFeatures,
-                     FindMissingTopics, FindSecurityProblems}) {
+  for (auto* find :
+       {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks, FindPartitions,
+        FindMisplacedLeaders, FindSlowHandovers, FindStuckStableOffsets, FindFeatures,
+        FindMissingTopics, FindSecurityProblems}) {
     find(facts, found);
   }
   for (const FindProblems find : of_features) find(facts, found);

@@ -91,7 +91,7 @@ void Upkeep::OnPublished(const metadata::Image& before, const metadata::Image& a
   Instant now = host_.clock.Now();
   auto partition_changed = [&](const PartitionId& id, const metadata::Partition* was,
                                const metadata::Partition* is) {
-    imbalance_.Changed(id, is, now);
+    imbalance_.Changed(after, id, is, now);
     TellUnclean(after, id, was, is);
     TellGivenUp(after, id, was, is);
     // A leader can lose its disk without a change of its node's state.
@@ -108,6 +108,7 @@ void Upkeep::OnPublished(const metadata::Image& before, const metadata::Image& a
     if (is && is->is_draining()) DrainMore();
   };
   decltype(after.nodes)::Diff(before.nodes, after.nodes, node_changed);
+  imbalance_.FollowRacks(before, after, now);
   ScheduleTokenSweep(after);
   SetTimer();
 }
@@ -132,12 +133,15 @@ void Upkeep::Balance() {
   std::vector<PartitionId> due = imbalance_.Due(host_.clock.Now());
   if (!metadata::ReturnsToPreferredLeaders(machine_->committed())) return;
   const size_t deferred = std::erase_if(due, [this](const PartitionId& id) {
-    const metadata::Partition* partition = machine_->committed().partitions.Find(id);
+    const metadata::Image& image = machine_->committed();
+    const metadata::Partition* partition = image.partitions.Find(id);
+    if (partition == nullptr) return false;
+    const NodeId preferred =
+        metadata::LeaderRacks(image, id.topic).PreferredLeaderOf(image, *partition);
     // A handover stops writes until the partition's replicas have learned of it.
-    return partition && (sessions_->WantsToStop(partition->replicas.front().node) ||
-                         std::ranges::any_of(partition->isr, [this](NodeId node) {
-                           return sessions_->Lags(node);
-                         }));
+    return sessions_->WantsToStop(preferred) ||
+           std::ranges::any_of(partition->isr,
+                               [this](NodeId node) { return sessions_->Lags(node); });
   });
   LOG_IF(INFO, deferred > 0)
       << "leadership of " << deferred

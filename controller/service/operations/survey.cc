@@ -5,6 +5,7 @@
 #include <string>
 
 #include "common/edge/methods.h"
+#include "controller/decide/election_configs.h"
 #include "controller/decide/move.h"
 #include "proto/node/load.pb.h"
 
@@ -35,6 +36,17 @@ Answer<void> AddPartitions(const metadata::Image& image, balance::Layout& layout
   return {};
 }
 
+void AddLeaderRacks(const metadata::Image& image, const std::map<std::string, size_t>& racks,
+                    balance::Layout& layout) {
+  decide::ElectionConfigs configs;
+  for (balance::Partition& partition : layout.partitions) {
+    const metadata::LeaderRacks& preferred = configs.Of(image, partition.id.topic).leader_racks;
+    for (const auto& [name, number] : racks) {
+      if (preferred.Contains(name)) partition.leader_racks.push_back(number);
+    }
+  }
+}
+
 // Traffic is summed, for it was served by whichever replica led, or stood nearest to a consumer.
 void Weigh(const node::v1::ReplicaLoad& replica, balance::Layout& layout) {
   const PartitionId id{TopicId::FromBytes(replica.topic_id()).value_or(TopicId()),
@@ -62,6 +74,7 @@ Answer<balance::Layout> LayoutOf(const Survey& survey) {
   }
   if (auto added = AddPartitions(survey.image, layout); !added)
     return std::unexpected(added.error());
+  AddLeaderRacks(survey.image, racks, layout);
   for (const auto& [id, node] : survey.nodes) {
     node::v1::GetLoadResponse load;
     if (!edge::Decode(node.load, &load) || load.node_id() != id.value()) {

@@ -129,7 +129,7 @@ class DraftedRestoration final : private Restoration {
 
   Answer<void> RestoreConfig(const Record& record) {
     const metadata::ConfigKey key = metadata::KeyOf(record.config());
-    if (auto allowed = CheckValidationLevel(draft_.image(), key.key); !allowed) {
+    if (auto allowed = CheckSettingLevel(draft_.image(), key.key); !allowed) {
       return RefuseRecord(allowed.error().message);
     }
     if (auto valid = ValidateRestored(key, record.config().value()); !valid) {

@@ -46,6 +46,7 @@ ConfigType TypeOf(const ConfigDefinition& definition) {
                                                              : ConfigType::kString;
     case Kind::kListOf:
     case Kind::kReplicas:
+    case Kind::kRacks:
       return ConfigType::kList;
     case Kind::kText:
     case Kind::kOffsetReset:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/kafka/schema/elect_leaders.h"
 
+#include "common/metadata/leader_racks.h"
 #include "proto/admin/admin.pb.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
@@ -23,9 +24,9 @@ struct Election {
   auto operator<=>(const Election&) const = default;
 };
 
-bool HasSuchLeader(const metadata::Partition& partition, int8_t type) {
+bool HasSuchLeader(const metadata::Partition& partition, int8_t type, NodeId preferred) {
   if (type == kUnclean) return partition.leader != kNoNode;
-  return partition.leader == partition.replicas.front().node;
+  return partition.leader == preferred;
 }
 
 // Those that are named, or all that lack such a leader.
@@ -39,8 +40,11 @@ std::vector<Election> ElectionsIn(const ElectLeadersRequest& request,
     return elections;
   }
   for (const auto& [name, topic] : image.topic_ids) {
+    const metadata::LeaderRacks racks(image, topic);
     image.ForEachPartition(topic, [&](const PartitionId& id, const metadata::Partition& partition) {
-      if (HasSuchLeader(partition, request.election_type)) return;
+      if (HasSuchLeader(partition, request.election_type,
+                        racks.PreferredLeaderOf(image, partition)))
+        return;
       elections.push_back({name, id.index.value()});
     });
   }
