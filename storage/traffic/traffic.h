@@ -8,25 +8,9 @@
 
 #include "common/telemetry/histogram.h"
 #include "storage/partition/outcomes.h"
+#include "storage/traffic/flow.h"
 
 namespace weir::traffic {
-
-// Records in one direction.
-class Flow {
- public:
-  void Add(int64_t records, size_t bytes, Instant now);
-
-  int64_t records() const { return records_; }
-  int64_t bytes() const { return bytes_; }
-  // Of late: what is a minute old counts 1/e as much.
-  double BytesPerSecond(Instant now) const;
-
- private:
-  int64_t records_ = 0;
-  int64_t bytes_ = 0;
-  double rate_ = 0;
-  Instant rate_at_;
-};
 
 // Of requests, until their answers go to the network. The stages add up to the whole.
 struct Latencies {
