@@ -191,6 +191,12 @@ std::vector<Definition> OfBrokers() {
                       "Empty: all consumers fetch from the leader."},
       OfNodes(Number("socket.request.max.bytes", "104857600", 1024, kMaxInt,
                      "The largest request of a Kafka client, in bytes. 1024 or more.")),
+      {.key = "weir.client.racks",
+       .default_value = "",
+       .kind = Kind::kNetworkRacks,
+       .description = "The racks of clients by their addresses, as in "
+                      "10.0.0.0/20=zone-a,10.0.16.0/20=zone-b. It is used only to count cross-rack "
+                      "traffic. The longest prefix applies, unless a consumer sets client.rack."},
   };
 }
 

@@ -7,6 +7,8 @@
 #include <charconv>
 #include <limits>
 
+#include <functional>
+#include <map>
 #include "common/base/excerpt.h"
 
 namespace weir::metadata {
@@ -53,6 +55,9 @@ std::string RangeOf(const Definition& definition) {
       return "\"*\", or a list of partition:node, as in 0:1,0:2; or empty";
     case Kind::kRacks:
       return "a list of racks, with commas, as in zone-a,zone-b; or empty";
+    case Kind::kNetworkRacks:
+      return "a list of network=rack, with each network once, as in "
+             "10.0.0.0/20=zone-a,10.0.16.0/20=zone-b; or empty";
     case Kind::kText:
       return "any text";
     case Kind::kOffsetReset:
@@ -91,6 +96,8 @@ bool IsInRange(const Definition& definition, std::string_view value) {
       return ParseReplicas(value).has_value();
     case Kind::kRacks:
       return std::ranges::count(ParseList(value), "") == 0;
+    case Kind::kNetworkRacks:
+      return ParseNetworkRacks(value).has_value();
     case Kind::kText:
       return true;
     case Kind::kOffsetReset:
@@ -105,7 +112,9 @@ bool IsInRange(const Definition& definition, std::string_view value) {
 Answer<void> ValidateValue(const Definition& definition, const std::string& what,
                            std::string_view value) {
   const size_t bytes_max =
-      definition.kind == Kind::kReplicas ? kConfigListBytesMax : kConfigWordBytesMax;
+      definition.kind == Kind::kReplicas || definition.kind == Kind::kNetworkRacks
+          ? kConfigListBytesMax
+          : kConfigWordBytesMax;
   if (value.size() > bytes_max) {
     return Refuse(ErrorCode::kInvalidConfig, "a value of " + what + " has at most " +
                                                  std::to_string(bytes_max) + " bytes, not " +
@@ -217,6 +226,23 @@ std::optional<ThrottledReplicas> ParseReplicas(std::string_view value) {
                            NodeId(static_cast<int32_t>(*node)));
   }
   return replicas;
+}
+
+std::optional<std::vector<NetworkRack>> ParseNetworkRacks(std::string_view value) {
+  using security::HostPattern;
+  std::map<HostPattern, std::string_view, std::greater<>> racks;
+  for (const std::string_view item : ParseList(value)) {
+    const size_t equals = item.find('=');
+    if (equals == std::string_view::npos) return std::nullopt;
+    const auto network = HostPattern::Parse(Trimmed(item.substr(0, equals)));
+    const std::string_view rack = Trimmed(item.substr(equals + 1));
+    if (!network || network->kind < HostPattern::Kind::kIpv4 || rack.empty() || rack.contains('='))
+      return std::nullopt;
+    if (!racks.emplace(*network, rack).second) return std::nullopt;
+  }
+  std::vector<NetworkRack> sorted;
+  for (const auto& [network, rack] : racks) sorted.push_back({network, std::string(rack)});
+  return sorted;
 }
 
 std::string WithItems(std::string_view list, std::string_view items) {

@@ -13,6 +13,7 @@
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
 #include "common/base/time.h"
+#include "common/security/host_pattern.h"
 
 namespace weir::metadata {
 
@@ -30,7 +31,8 @@ struct ConfigDefinition {
     kReplicas,
     kText,
     kOffsetReset,
-    kRacks
+    kRacks,
+    kNetworkRacks
   };
 
   std::string_view key;
@@ -53,7 +55,8 @@ struct ConfigDefinition {
   bool is_fixed = false;
 
   bool is_list() const {
-    return kind == Kind::kListOf || kind == Kind::kReplicas || kind == Kind::kRacks;
+    return kind == Kind::kListOf || kind == Kind::kReplicas || kind == Kind::kRacks ||
+           kind == Kind::kNetworkRacks;
   }
 };
 
@@ -68,6 +71,11 @@ struct ThrottledReplicas {
   bool operator==(const ThrottledReplicas&) const = default;
 };
 
+struct NetworkRack {
+  security::HostPattern network;
+  std::string rack;
+};
+
 // INVALID_CONFIG, in words about `what`, for a value that is too long or out of range.
 Answer<void> ValidateValue(const ConfigDefinition& definition, const std::string& what,
                            std::string_view value);
@@ -80,6 +88,8 @@ std::optional<bool> ParseBool(std::string_view value);
 // The age in "by_duration:PT1H", which is an ISO 8601 duration of days at most.
 std::optional<Duration> ParseByDuration(std::string_view value);
 std::optional<ThrottledReplicas> ParseReplicas(std::string_view value);
+// The longest prefix comes first.
+std::optional<std::vector<NetworkRack>> ParseNetworkRacks(std::string_view value);
 // Nothing between the commas is an item too, and known to nobody; an empty text is an empty list.
 std::vector<std::string_view> ParseList(std::string_view value);
 

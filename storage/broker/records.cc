@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/gathered.h"
+#include "common/host/endpoint.h"
 
 namespace weir::broker {
 namespace {
@@ -60,27 +61,32 @@ Answer<void> Records::MayAppend(const AppendCommand& command) const {
   return IsHere(keeper) ? keeper.records->MayAppend(command) : Answer<void>();
 }
 
-Records::AppendDone Records::Counted(const AppendCommand& command, AppendDone done) {
+Records::AppendDone Records::Counted(const Caller& caller, const AppendCommand& command,
+                                     AppendDone done) {
   return lifetime_.Bind([this, id = command.partition, bytes = command.batch.size(),
+                         client = traffic_.racks.LocateClient(host::HostOf(caller.address)),
                          arrived = host_.clock.Now(),
                          done = std::move(done)](partition::AppendAnswer answer) mutable {
-    const auto passage = traffic_.Appended(id, bytes, arrived, answer);
+    const auto passage = traffic_.Appended(id, client, bytes, arrived, answer);
     done(std::move(answer));
     if (passage) traffic_.produce.Observe(*passage, host_.clock.Now());
   });
 }
 
-Records::FetchDone Records::Counted(const FetchCommand& command, FetchDone done) {
-  return lifetime_.Bind([this, id = command.partition, from = command.offset,
-                         done = std::move(done)](Answer<partition::FetchOutcome> answer) mutable {
-    const auto passage = traffic_.Fetched(id, from, answer);
-    done(std::move(answer));
-    if (passage) traffic_.fetch.Observe(*passage, host_.clock.Now());
-  });
+Records::FetchDone Records::Counted(const Caller& caller, const FetchCommand& command,
+                                    FetchDone done) {
+  return lifetime_.Bind(
+      [this, id = command.partition, from = command.offset,
+       client = traffic_.racks.LocateClient(host::HostOf(caller.address), command.rack),
+       done = std::move(done)](Answer<partition::FetchOutcome> answer) mutable {
+        const auto passage = traffic_.Fetched(id, client, from, answer);
+        done(std::move(answer));
+        if (passage) traffic_.fetch.Observe(*passage, host_.clock.Now());
+      });
 }
 
-void Records::Append(const Caller&, AppendCommand command, AppendDone done) {
-  done = Counted(command, std::move(done));
+void Records::Append(const Caller& caller, AppendCommand command, AppendDone done) {
+  done = Counted(caller, command, std::move(done));
   if (auto may = MayAppend(command); !may) return done(std::unexpected(may.error()));
   if (!append_room_.Take(command.partition, RoomOf(command))) {
     return done(std::unexpected(NoRoom()));
@@ -88,9 +94,9 @@ void Records::Append(const Caller&, AppendCommand command, AppendDone done) {
   Admit(std::move(command), std::move(done));
 }
 
-std::optional<MemoryRoom::Ticket> Records::AppendInTurn(const Caller&, AppendCommand command,
+std::optional<MemoryRoom::Ticket> Records::AppendInTurn(const Caller& caller, AppendCommand command,
                                                         AppendDone done, Callback<void()> taken) {
-  done = Counted(command, std::move(done));
+  done = Counted(caller, command, std::move(done));
   return WaitInTurn(std::move(command), std::move(done), std::move(taken));
 }
 
@@ -206,11 +212,11 @@ void Records::Admit(Bundle bundle) {
   });
 }
 
-Records::FetchTicket Records::Fetch(const Caller&, const FetchCommand& command, FetchDone done,
-                                    Callback<void()> let_go) {
+Records::FetchTicket Records::Fetch(const Caller& caller, const FetchCommand& command,
+                                    FetchDone done, Callback<void()> let_go) {
   const Keeper keeper = keeper_of_(command.partition);
   auto ticket = std::make_shared<FetchWait>(keeper, command.partition);
-  At(keeper, [ticket, command, done = Back(keeper, Counted(command, std::move(done))),
+  At(keeper, [ticket, command, done = Back(keeper, Counted(caller, command, std::move(done))),
               let_go = Back(keeper, std::move(let_go))](KeptRecords& records) mutable {
     ticket->id = records.Fetch(command, std::move(done), std::move(let_go));
   });

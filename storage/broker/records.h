@@ -112,8 +112,8 @@ class Records {
 
   // What can be known here: another shard says it when the append comes there.
   Answer<void> MayAppend(const AppendCommand& command) const;
-  AppendDone Counted(const AppendCommand& command, AppendDone done);
-  FetchDone Counted(const FetchCommand& command, FetchDone done);
+  AppendDone Counted(const Caller& caller, const AppendCommand& command, AppendDone done);
+  FetchDone Counted(const Caller& caller, const FetchCommand& command, FetchDone done);
   std::optional<MemoryRoom::Ticket> WaitInTurn(AppendCommand command, AppendDone done,
                                                Callback<void()> taken);
   // Their room is taken.

@@ -41,6 +41,7 @@ struct FolderReading {
 
 struct ShardReading {
   traffic::Traffic traffic;
+  traffic::RackFlows rack_flows;
   std::map<const char*, int64_t> requests;
   access::ThrottleCounts throttled;
   kafka::TelemetryReading telemetry;

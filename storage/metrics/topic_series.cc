@@ -70,6 +70,26 @@ void PutSums(Sheet& sheet, const ReplicaSums& sums, const Labels& labels) {
               labels);
 }
 
+void PutRackFlows(Sheet& sheet, const traffic::RackFlows& flows, const metadata::Image& image) {
+  constexpr const char* kCauses[] = {"replication", "reassignment", "produce", "fetch"};
+  for (const auto& [key, flow] : flows) {
+    const metadata::Topic* topic = image.topics.Find(key.topic);
+    if (topic == nullptr) continue;
+    const Labels labels = {{"topic", topic->name},
+                           {"cause", kCauses[std::to_underlying(key.cause)]}};
+    if (key.locality == traffic::Locality::kOtherRack) {
+      sheet.Counter("weir_cross_rack_bytes_total",
+                    "Bytes of batches sent to followers and consumers in other racks, or received "
+                    "from producers there.",
+                    flow.bytes(), labels);
+    } else {
+      sheet.Counter("weir_unknown_rack_bytes_total",
+                    "Bytes of batches exchanged with clients or followers whose rack is not known.",
+                    flow.bytes(), labels);
+    }
+  }
+}
+
 // Neighbors with the same labels are added up first, which costs far less than a sheet's lookups.
 template <class Sums, class Partitions, class IdOf>
 void PutPartitions(Sheet& sheet, const Partitions& partitions, IdOf id_of,
@@ -97,6 +117,7 @@ void PutTopics(Sheet& sheet, const NodeReading& node, Detail detail) {
         detail);
     PutPartitions<ReplicaSums>(
         sheet, shard.replicas, [](const auto& each) { return each.id; }, image, detail);
+    PutRackFlows(sheet, shard.rack_flows, image);
   }
 }
 

@@ -42,12 +42,13 @@ LeaderNews NewsOf(const Partition& partition) {
 
 FeedPump::FeedPump(host::Host host, std::shared_ptr<host::Stream> stream,
                    std::function<Partition*(const PartitionId&)> find, const size_t* streams,
-                   ByteRate* throttle)
+                   ByteRate* throttle, LeaderFeeds::RecordsSent sent)
     : host_(host),
       stream_(std::move(stream)),
       find_(std::move(find)),
       streams_(streams),
       throttle_(throttle),
+      sent_(std::move(sent)),
       throttle_timer_(host.strand, [this] { PumpHeldBack(); }),
       tell_timer_(host.strand, [this] { TellNews(); }) {}
 
@@ -182,6 +183,7 @@ void FeedPump::SendData(Feed& feed, const Partition& partition, Pieces records, 
   const node::v1::FromLeader header = DataMessage(feed.name, feed.next, feed.told);
   feed.next = end;
   credit_.Sent(feed.share, end, SizeOf(records));
+  sent_(feed.name.partition, feed.follower, SizeOf(records));
   stream_->Send(
       codec::WithPayload(header, node::v1::FromLeader::kRecordsFieldNumber, std::move(records)));
   // News that would soon need a packet of their own travel with these records.

@@ -17,6 +17,7 @@
 #include "common/host/host.h"
 #include "storage/partition/byte_rate.h"
 #include "storage/partition/feed.h"
+#include "storage/partition/leader_feeds.h"
 #include "storage/partition/partition.h"
 #include "storage/partition/stream_credit.h"
 #include "storage/partition/waiting_line.h"
@@ -29,7 +30,7 @@ class FeedPump {
   // throttled partitions may be sent, over all of them. Both outlive this.
   FeedPump(host::Host host, std::shared_ptr<host::Stream> stream,
            std::function<Partition*(const PartitionId&)> find, const size_t* streams,
-           ByteRate* throttle);
+           ByteRate* throttle, LeaderFeeds::RecordsSent sent);
 
   // `partition`, which leads, has accepted it: it gets the news at once, and then what it lacks.
   void Begin(Feed& feed, Partition& partition);
@@ -78,6 +79,7 @@ class FeedPump {
   const std::function<Partition*(const PartitionId&)> find_;
   const size_t* const streams_;
   ByteRate* const throttle_;
+  const LeaderFeeds::RecordsSent sent_;
   StreamCredit credit_;
   WaitingLine<Feed> line_{&Feed::is_waiting_for_room};
   WaitingLine<Feed> held_back_{&Feed::is_held_back};

@@ -36,6 +36,7 @@ struct LeaderFeeds::Shared {
   size_t streams = 0;
   ByteRate throttle;
   MayLead may_lead = [](const PartitionId&, LeaderEpoch) { return false; };
+  RecordsSent sent = [](const PartitionId&, NodeId, size_t) {};
   std::vector<FeedStream*> open_streams = {};
 };
 
@@ -128,7 +129,8 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   std::map<PartitionId, std::shared_ptr<Feed>> feeds_;
   std::map<PartitionId, DeferredFollow> deferred_;
   host::DeadlineTimer deferred_timer_{shared_->host.strand, [this] { ResumeAll(); }};
-  FeedPump pump_{shared_->host, stream_, shared_->find, &shared_->streams, &shared_->throttle};
+  FeedPump pump_{shared_->host,      stream_,      shared_->find, &shared_->streams,
+                 &shared_->throttle, shared_->sent};
 };
 
 void StreamFeed::OnAckWanted() {
@@ -314,6 +316,8 @@ void LeaderFeeds::SetThrottle(int64_t bytes_per_second) {
 }
 
 void LeaderFeeds::DeferFollowsIf(MayLead may_lead) { shared_->may_lead = std::move(may_lead); }
+
+void LeaderFeeds::OnRecordsSent(RecordsSent sent) { shared_->sent = std::move(sent); }
 
 void LeaderFeeds::ResumeFollows(const PartitionId& id) {
   for (FeedStream* stream : shared_->open_streams) stream->Resume(id);

@@ -37,6 +37,9 @@ class LeaderFeeds {
   void DeferFollowsIf(MayLead may_lead);
   void ResumeFollows(const PartitionId& id);
 
+  using RecordsSent = std::function<void(const PartitionId&, NodeId follower, size_t bytes)>;
+  void OnRecordsSent(RecordsSent sent);
+
   // For node::v1::Replication::kFollow in host::Methods.
   host::StreamMethod Method();
 

@@ -71,6 +71,7 @@ ShardReading ReadTotals(const Shard& shard) {
                  .fetch = traffic.fetch,
                  .refused_appends = traffic.refused_appends,
                  .refused_fetches = traffic.refused_fetches};
+  out.rack_flows = traffic.racks.flows();
   out.requests = shard.clients()->requests();
   if (const auto& pushed = shard.clients()->broker().telemetry_clients) {
     out.telemetry = pushed->Read(shard.clients()->broker().host.clock.Now());
@@ -150,6 +151,23 @@ host::Task<std::vector<ShardReading>> ReadAll(host::Strand& here, std::vector<Sh
   co_return all;
 }
 
+void PutRackLoad(const traffic::RackFlowKey& key, int64_t rate, node::v1::RackLoad& load) {
+  load.set_topic_id(key.topic.ToBytes());
+  admin::v1::CrossRackTraffic& out = *load.mutable_traffic();
+  if (key.locality == traffic::Locality::kUnknownRack)
+    return out.set_unknown_bytes_per_second(rate);
+  switch (key.cause) {
+    case traffic::Cause::kReplication:
+      return out.set_replication_bytes_per_second(rate);
+    case traffic::Cause::kReassignment:
+      return out.set_reassignment_bytes_per_second(rate);
+    case traffic::Cause::kProduce:
+      return out.set_produce_bytes_per_second(rate);
+    case traffic::Cause::kFetch:
+      return out.set_fetch_bytes_per_second(rate);
+  }
+}
+
 node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instant now) {
   std::map<PartitionId, std::pair<double, double>> rates;
   for (const ShardReading& shard : shards) {
@@ -167,6 +185,10 @@ node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instan
       load->set_uploaded_bytes(static_cast<int64_t>(replica.uploaded_bytes));
       load->set_in_bytes_per_second(std::llround(rates[replica.id].first));
       load->set_out_bytes_per_second(std::llround(rates[replica.id].second));
+    }
+    for (const auto& [key, flow] : shard.rack_flows) {
+      const int64_t rate = std::llround(flow.BytesPerSecond(now));
+      if (rate > 0) PutRackLoad(key, rate, *response.add_rack_loads());
     }
   }
   return response;

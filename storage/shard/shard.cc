@@ -80,6 +80,11 @@ void Shard::MakeCore(ClusterId cluster) {
   };
   records_ = std::make_unique<broker::Records>(host_, keeper_of, config_.bounds.append_bytes,
                                                node_.shard_count());
+  replicas_->feeds().OnRecordsSent(
+      lifetime_.Bind([this](const PartitionId& id, NodeId follower, size_t bytes) {
+        records_->traffic().racks.CountReplicated(catalog_.image(), id, follower, bytes,
+                                                  host_.clock.Now());
+      }));
 }
 
 void Shard::MakeFeatureList() {
@@ -182,6 +187,7 @@ void Shard::Publish(const metadata::Image& before, const metadata::Image& after)
   security_->Publish(after);
   clients_->SetBounds(metadata::ClientBoundsOf(after, node_.node_id()));
   kept_records_->SendReadersToTheirRack(metadata::SendsReadersToTheirRack(after));
+  records_->traffic().racks.Configure(after, node_.node_id());
   coordinators_->ImageChanged();
   catalog_.Publish(after);
   for (const auto& feature : features_->all()) feature->ImageReceived(before, after);

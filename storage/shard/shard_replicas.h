@@ -70,6 +70,7 @@ class ShardReplicas final : public partition::PartitionHooks {
   void Close(Callback<void(bool clean)> closed);
 
   broker::Partitions& partitions() const { return *partitions_; }
+  partition::LeaderFeeds& feeds() const { return *feeds_; }
   const partition::Healer& healer() const { return *healer_; }
   const broker::Scrubber& scrubber() const { return *scrubber_; }
 

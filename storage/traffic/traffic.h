@@ -9,6 +9,7 @@
 #include "common/telemetry/histogram.h"
 #include "storage/partition/outcomes.h"
 #include "storage/traffic/flow.h"
+#include "storage/traffic/rack_traffic.h"
 
 namespace weir::traffic {
 
@@ -44,9 +45,10 @@ struct Traffic {
   };
 
   // Each returns the way of the records, if there were any.
-  std::optional<partition::Passage> Appended(const PartitionId& id, size_t bytes, Instant arrived,
+  std::optional<partition::Passage> Appended(const PartitionId& id, Locality client, size_t bytes,
+                                             Instant arrived,
                                              const partition::AppendAnswer& answer);
-  std::optional<partition::Passage> Fetched(const PartitionId& id, Offset from,
+  std::optional<partition::Passage> Fetched(const PartitionId& id, Locality client, Offset from,
                                             const Answer<partition::FetchOutcome>& answer);
   // It was deleted.
   void Forget(const TopicId& topic);
@@ -59,6 +61,7 @@ struct Traffic {
   Latencies fetch;
   std::map<ErrorCode, int64_t> refused_appends;
   std::map<ErrorCode, int64_t> refused_fetches;
+  RackTraffic racks = {};
 };
 
 }  // namespace weir::traffic

@@ -12,16 +12,17 @@
 namespace weir::statistics {
 namespace {
 
-constexpr std::array<std::string_view, 6> kTopicOrders = {"name",
+constexpr std::array<std::string_view, 7> kTopicOrders = {"name",
                                                           "partition_count",
                                                           "size_bytes",
                                                           "remote_size_bytes",
                                                           "in_bytes_per_second",
-                                                          "out_bytes_per_second"};
+                                                          "out_bytes_per_second",
+                                                          "cross_rack"};
 
 TopicRow RowOf(const metadata::Image& image, const PartitionLoads& loads,
                const metadata::Topic& topic) {
-  TopicRow row{.name = topic.name};
+  TopicRow row{.name = topic.name, .cross_rack = loads.CrossRackRatesOf(topic.id)};
   if (image.IsMirrored(topic.id)) row.mirror = image.mirrored_topics.Find(topic.id)->mirror;
   image.ForEachPartition(topic.id, [&](const PartitionId& id, const metadata::Partition& each) {
     if (row.partition_count++ == 0) {
@@ -45,6 +46,7 @@ TopicRow SumOf(const std::vector<TopicRow>& rows) {
     sum.under_replicated_count += row.under_replicated_count;
     sum.offline_count += row.offline_count;
     sum.load += row.load;
+    sum.cross_rack += row.cross_rack;
     sum.remote_size_bytes += row.remote_size_bytes;
     sum.is_tiered = sum.is_tiered || row.is_tiered;
   }
@@ -65,6 +67,12 @@ void PutTopic(const TopicRow& row, admin::v1::TopicStatistics* out) {
   out->set_mirror(std::string(row.mirror));
   out->set_in_bytes_per_second(row.load.in_bytes_per_second);
   out->set_out_bytes_per_second(row.load.out_bytes_per_second);
+  admin::v1::CrossRackTraffic& cross_rack = *out->mutable_cross_rack();
+  cross_rack.set_replication_bytes_per_second(row.cross_rack.replication);
+  cross_rack.set_reassignment_bytes_per_second(row.cross_rack.reassignment);
+  cross_rack.set_produce_bytes_per_second(row.cross_rack.produce);
+  cross_rack.set_fetch_bytes_per_second(row.cross_rack.fetch);
+  cross_rack.set_unknown_bytes_per_second(row.cross_rack.unknown);
 }
 
 std::vector<TopicRow> SortTopics(std::vector<TopicRow> rows, const Paging& paging) {
@@ -76,6 +84,9 @@ std::vector<TopicRow> SortTopics(std::vector<TopicRow> rows, const Paging& pagin
   }
   if (paging.field == "remote_size_bytes") {
     return by([](const TopicRow& row) { return row.remote_size_bytes; });
+  }
+  if (paging.field == "cross_rack") {
+    return by([](const TopicRow& row) { return row.cross_rack.total(); });
   }
   int64_t Load::* figure = &Load::size_bytes;
   if (paging.field == "in_bytes_per_second") figure = &Load::in_bytes_per_second;
@@ -93,6 +104,15 @@ Load& Load::operator+=(const Load& other) {
   return *this;
 }
 
+CrossRackRates& CrossRackRates::operator+=(const CrossRackRates& other) {
+  replication += other.replication;
+  reassignment += other.reassignment;
+  produce += other.produce;
+  fetch += other.fetch;
+  unknown += other.unknown;
+  return *this;
+}
+
 PartitionLoads::PartitionLoads(const std::vector<node::v1::GetLoadResponse>& reports) {
   std::vector<Entry> replicas;
   for (const node::v1::GetLoadResponse& report : reports) {
@@ -102,6 +122,13 @@ PartitionLoads::PartitionLoads(const std::vector<node::v1::GetLoadResponse>& rep
       replicas.push_back({{*topic, PartitionIndex(replica.partition())},
                           {replica.size_bytes(), replica.size_bytes(),
                            replica.in_bytes_per_second(), replica.out_bytes_per_second()}});
+    }
+    for (const node::v1::RackLoad& load : report.rack_loads()) {
+      const admin::v1::CrossRackTraffic& rates = load.traffic();
+      cross_rack_[TopicId::FromBytes(load.topic_id()).value_or(TopicId())] +=
+          {rates.replication_bytes_per_second(), rates.reassignment_bytes_per_second(),
+           rates.produce_bytes_per_second(), rates.fetch_bytes_per_second(),
+           rates.unknown_bytes_per_second()};
     }
   }
   std::ranges::sort(replicas, {}, &Entry::id);
@@ -118,6 +145,11 @@ PartitionLoads::PartitionLoads(const std::vector<node::v1::GetLoadResponse>& rep
 const Load* PartitionLoads::Find(const PartitionId& id) const {
   const auto found = std::ranges::lower_bound(entries_, id, {}, &Entry::id);
   return found != entries_.end() && found->id == id ? &found->load : nullptr;
+}
+
+CrossRackRates PartitionLoads::CrossRackRatesOf(const TopicId& topic) const {
+  const auto found = cross_rack_.find(topic);
+  return found != cross_rack_.end() ? found->second : CrossRackRates();
 }
 
 Answer<Paging> ParseTopicPaging(const admin::v1::ListTopicStatisticsRequest& request) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include <map>
 #include "common/metadata/image.h"
 #include "proto/admin/statistics.pb.h"
 #include "proto/node/load.pb.h"
@@ -23,6 +24,18 @@ struct Load {
   Load& operator+=(const Load& other);
 };
 
+// In bytes per second, as admin::v1::CrossRackTraffic.
+struct CrossRackRates {
+  int64_t replication = 0;
+  int64_t reassignment = 0;
+  int64_t produce = 0;
+  int64_t fetch = 0;
+  int64_t unknown = 0;
+
+  int64_t total() const { return replication + reassignment + produce + fetch + unknown; }
+  CrossRackRates& operator+=(const CrossRackRates& other);
+};
+
 // The load of each partition of which some node has reported a replica.
 class PartitionLoads {
  public:
@@ -30,6 +43,7 @@ class PartitionLoads {
 
   // Null if no replica was reported.
   const Load* Find(const PartitionId& id) const;
+  CrossRackRates CrossRackRatesOf(const TopicId& topic) const;
   size_t size() const { return entries_.size(); }
 
  private:
@@ -39,6 +53,7 @@ class PartitionLoads {
   };
   // Invariant: sorted by id, one for each.
   std::vector<Entry> entries_;
+  std::map<TopicId, CrossRackRates> cross_rack_;
 };
 
 struct TopicRow {
@@ -53,6 +68,7 @@ struct TopicRow {
   bool is_tiered = false;
   // Points into the image too. Empty unless the topic is read-only.
   std::string_view mirror = {};
+  CrossRackRates cross_rack = {};
 };
 
 Answer<Paging> ParseTopicPaging(const admin::v1::ListTopicStatisticsRequest& request);

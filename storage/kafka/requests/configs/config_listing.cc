@@ -47,6 +47,7 @@ ConfigType TypeOf(const ConfigDefinition& definition) {
     case Kind::kListOf:
     case Kind::kReplicas:
     case Kind::kRacks:
+    case Kind::kNetworkRacks:
       return ConfigType::kList;
     case Kind::kText:
     case Kind::kOffsetReset:

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "common/host/endpoint.h"
 #include "common/records/batch.h"
 #include "common/security/identity.h"
 #include "storage/broker/wide_fetch.h"
@@ -238,11 +239,13 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   // False: no partition returned records.
   bool Count(const broker::FetchAnswers& answers) {
     traffic::Traffic& counted = broker_.records->traffic();
+    const auto client =
+        counted.racks.LocateClient(host::HostOf(call_->caller().address), fetch_->rack);
     for (const Refused& each : refused_) ++counted.refused_fetches[each.code];
     std::optional<partition::Passage> slowest;
     for (size_t i = 0; i < answers.size(); ++i) {
       const broker::FetchPart& part = fetch_->parts[i];
-      if (auto passage = counted.Fetched(part.partition, part.offset, answers[i])) {
+      if (auto passage = counted.Fetched(part.partition, client, part.offset, answers[i])) {
         traffic::KeepSlower(slowest, *passage);
       }
     }

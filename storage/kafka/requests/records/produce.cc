@@ -8,6 +8,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/codec/big_endian.h"
+#include "common/host/endpoint.h"
 #include "common/records/batch.h"
 #include "storage/kafka/requests/broker.h"
 #include "storage/kafka/requests/call.h"
@@ -201,10 +202,12 @@ class Producing {
 
   void Appended(Outcomes appended) {
     traffic::Traffic& counted = broker_.records->traffic();
+    const auto client = counted.racks.LocateClient(host::HostOf(call_->caller().address));
     std::optional<partition::Passage> slowest;
     for (size_t i = 0; i < appended.size(); ++i) {
       const Asked& asked = asked_[i];
-      auto passage = counted.Appended(asked.partition, asked.bytes, call_->arrived(), appended[i]);
+      auto passage =
+          counted.Appended(asked.partition, client, asked.bytes, call_->arrived(), appended[i]);
       if (passage) traffic::KeepSlower(slowest, *passage);
       if (!appended[i] && appended[i].error().code == ErrorCode::kTransactionAbortable &&
           call_->version() < kKnowsAbortable) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "common/host/endpoint.h"
 #include "common/metadata/share_config.h"
 #include "storage/broker/share/share_partitions.h"
 #include "storage/kafka/requests/broker.h"
@@ -144,7 +145,7 @@ int64_t AcquiredCountOf(const share::Delivery& delivery) {
 }
 
 // Returns its bytes.
-size_t CountDelivery(const Broker& broker, const PartitionId& id,
+size_t CountDelivery(const Broker& broker, const host::Caller& caller, const PartitionId& id,
                      const Answer<share::Delivery>& delivery) {
   traffic::Traffic& counters = broker.records->traffic();
   if (!delivery) ++counters.refused_fetches[delivery.error().code];
@@ -153,6 +154,8 @@ size_t CountDelivery(const Broker& broker, const PartitionId& id,
   const size_t bytes = weir::SizeOf(delivery->records);
   counters.partitions[id].fetched.Add(record_count, bytes, broker.host.clock.Now());
   counters.fetched.Add(record_count, bytes);
+  const auto client = counters.racks.LocateClient(host::HostOf(caller.address));
+  counters.racks.Count({id.topic, traffic::Cause::kFetch, client}, bytes, broker.host.clock.Now());
   return bytes;
 }
 
@@ -320,7 +323,7 @@ class PendingShareFetch : public std::enable_shared_from_this<PendingShareFetch>
     ShareFetchResponse response{.acquisition_lock_timeout_ms = lock_duration_ms_};
     size_t bytes = 0;
     for (auto& [id, result] : results_) {
-      bytes += CountDelivery(broker_, id, result.fetched);
+      bytes += CountDelivery(broker_, call_->caller(), id, result.fetched);
       ShareFetchResponse::Partition& partition = AddPartition(id, response);
       DescribeResult(result, partition);
       HintAtLeader(view, id, partition.error_code, partition, response);
