@@ -135,6 +135,7 @@ Json OptionSheet(const Common& common, const admin::MirrorSpec& spec) {
       {"excluded_groups", ListOf(spec.excluded_groups())},
       {"excluded_settings", ListOf(spec.excluded_settings())},
       {"copies_acls", !spec.exclude_acls()},
+      {"copies_quotas", !spec.exclude_quotas()},
       {"follows_deletions", spec.follow_deletions()},
       {"skips_expired", spec.skip_expired()},
       {"skips_expired_topics", ListOf(spec.skip_expired_topics())},
@@ -156,6 +157,8 @@ Json SyncSheet(const admin::Mirror& mirror) {
           {"groups_active_here", ListOf(sync.active_groups())},
           {"acls", count(sync.acl_count(), sync.acls_age_ms())},
           {"acls_age_seconds", age(sync.acls_age_ms())},
+          {"quotas", count(sync.quota_count(), sync.quotas_age_ms())},
+          {"quotas_age_seconds", age(sync.quotas_age_ms())},
           {"schemas", count(sync.schema_count(), sync.schemas_age_ms())},
           {"schemas_age_seconds", age(sync.schemas_age_ms())}};
 }

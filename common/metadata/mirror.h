@@ -33,6 +33,9 @@ struct Mirror {
   bool is_finished = false;
   // Fingerprints of the ACLs that it created, which are the only ones that it deletes. Ascending.
   std::vector<uint64_t> copied_acls = {};
+  // The same for roles and their members, and for the values of quotas.
+  std::vector<uint64_t> copied_members = {};
+  std::vector<uint64_t> copied_quotas = {};
   bool operator==(const Mirror&) const = default;
 };
 

@@ -19,6 +19,8 @@ v1::Record ToRecord(const Mirror& mirror) {
   out.set_paused(mirror.is_paused);
   out.set_finished(mirror.is_finished);
   out.mutable_copied_acls()->Add(mirror.copied_acls.begin(), mirror.copied_acls.end());
+  out.mutable_copied_members()->Add(mirror.copied_members.begin(), mirror.copied_members.end());
+  out.mutable_copied_quotas()->Add(mirror.copied_quotas.begin(), mirror.copied_quotas.end());
   return record;
 }
 
@@ -69,7 +71,9 @@ Mirror FromRecord(const v1::MirroringRecord::Mirror& record) {
           .source_cluster_id = record.source_cluster_id(),
           .is_paused = record.paused(),
           .is_finished = record.finished(),
-          .copied_acls = {record.copied_acls().begin(), record.copied_acls().end()}};
+          .copied_acls = {record.copied_acls().begin(), record.copied_acls().end()},
+          .copied_members = {record.copied_members().begin(), record.copied_members().end()},
+          .copied_quotas = {record.copied_quotas().begin(), record.copied_quotas().end()}};
 }
 
 MirroredTopic FromRecord(const v1::MirroringRecord::Topic& record) {

@@ -231,9 +231,11 @@ class Inspection {
     Expect(image_.mirrors.empty() || (level != nullptr && *level >= kMirroringLevel),
            "there are mirrors below level ", kMirroringLevel);
     for (const auto& [name, mirror] : image_.mirrors) {
-      const auto& acls = mirror.copied_acls;
-      Expect(std::ranges::adjacent_find(acls, std::ranges::greater_equal()) == acls.end(),
-             "the ACLs of mirror ", name, " do not ascend");
+      for (const auto* copied :
+           {&mirror.copied_acls, &mirror.copied_members, &mirror.copied_quotas}) {
+        Expect(std::ranges::adjacent_find(*copied, std::ranges::greater_equal()) == copied->end(),
+               "the fingerprints of mirror ", name, " do not ascend");
+      }
     }
     for (const auto& [id, topic] : image_.mirrored_topics) Inspect(id, topic);
     for (const auto& [id, partition] : image_.mirrored_partitions) Inspect(id, partition);

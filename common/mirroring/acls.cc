@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/mirroring/acls.h"
+#include "common/security/identity.h"
 
 namespace weir::mirror {
+
+std::optional<std::string> RoleOf(const security::Acl& acl) {
+  if (!acl.principal.starts_with(security::kRolePrefix)) return std::nullopt;
+  return acl.principal.substr(security::kRolePrefix.size());
+}
 
 std::vector<security::Acl> AclsByName(const security::Acl& acl,
                                       const std::set<std::string>& topics) {

@@ -50,6 +50,7 @@ class Authorizer::Rules {
     is_loaded_ = true;
   }
 
+  const AuthorizationSettings& settings() const { return settings_; }
   bool is_loaded() const { return is_loaded_; }
 
   Decision Decide(const AccessRequest& request) const {
@@ -159,6 +160,10 @@ Authorizer::~Authorizer() = default;
 void Authorizer::Update(const State& state) { rules_->Update(state); }
 
 bool Authorizer::is_loaded() const { return rules_->is_loaded(); }
+
+bool Authorizer::NamesSuperUser(std::string_view principal) const {
+  return std::ranges::count(rules_->settings().super_users, principal) > 0;
+}
 
 Decision Authorizer::Decide(const AccessRequest& request) const { return rules_->Decide(request); }
 

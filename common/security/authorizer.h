@@ -63,6 +63,8 @@ class Authorizer {
   // and Weir's processes are allowed anything.
   void Update(const State& state);
   bool is_loaded() const;
+  // Whether the settings list exactly this user, group or role.
+  bool NamesSuperUser(std::string_view principal) const;
 
   Decision Decide(const AccessRequest& request) const;
   // Whether `operation` is allowed on at least one name of that type, existing or not: Kafka's

@@ -69,6 +69,7 @@ void CreateMirror(Deployment& deployment) {
     spec.add_excluded_settings(key);
   }
   spec.set_exclude_acls(true);
+  spec.set_exclude_quotas(true);
   spec.set_follow_deletions(deployment.chance().Coin());
   // It would also accept the loss of tombstones, which the ledger does not.
   spec.set_skip_expired(!deployment.plan().Has(Feature::kCompaction) && deployment.chance().Coin());

@@ -96,6 +96,54 @@ TEST_F(Following, CopiesAclsAndDeletesOnlyItsOwn) {
   EXPECT_THAT(PrincipalsWithAcls(destination), UnorderedElementsAre("User:both", "User:local"));
 }
 
+TEST_F(Following, CopiesTheRolesOfItsAclsExceptThoseOfSuperUsers) {
+  security::Settings enforced;
+  enforced.authorization.mode = security::AuthorizationMode::kEnforce;
+  enforced.authorization.super_users = {"User:ANONYMOUS", "Role:admins"};
+  Region& source = AddRegion("north", enforced);
+  Region& destination = AddRegion("south", enforced);
+  source.CreateTopic(kOrders);
+  cluster::SecurityAdmin at_source(source.cluster());
+  for (const char* role : {"readers", "admins", "unused"})
+    ASSERT_TRUE(at_source.CreateRole(role, {"User:ann"}));
+  for (const char* role : {"Role:readers", "Role:admins"}) {
+    ASSERT_TRUE(at_source.AddAcls(
+        {cluster::Allow(role, security::Operation::kRead, security::Resource::Topic(kOrders))}));
+  }
+  CreateMirror(destination, SpecOf(source));
+  ASSERT_TRUE(Eventually([&] { return destination.image().security.roles.Contains("readers"); }));
+  RunFor(seconds(2));
+  EXPECT_THAT(destination.image().security.roles.Find("readers")->members, ElementsAre("User:ann"));
+  EXPECT_EQ(destination.image().security.roles.size(), 1U);
+  EXPECT_THAT(Describe(destination).SerializeAsString(), HasSubstr("--super_users"));
+}
+
+TEST_F(Following, CopiesQuotasAndTheirDefaultsOnlyWithAllTopics) {
+  using enum security::QuotaName::Kind;
+  cluster::SecurityAdmin at_source(east_.cluster());
+  ASSERT_TRUE(at_source.SetQuota({.user = {kExact, "ann"}}, {{"producer_byte_rate", 1e6}}));
+  ASSERT_TRUE(at_source.SetQuota({.user = {kDefault, ""}}, {{"producer_byte_rate", 1e9}}));
+  StartMirror();
+  EXPECT_TRUE(
+      Eventually([&] { return west_.image().security.quotas == east_.image().security.quotas; }));
+  UpdateMirror([](v1::MirrorSpec& spec) { spec.add_topics(kOrders); });
+  EXPECT_TRUE(Eventually([&] { return west_.image().security.quotas.size() == 1; }));
+  UpdateMirror([](v1::MirrorSpec& spec) { spec.set_exclude_quotas(true); });
+  ASSERT_TRUE(at_source.RemoveQuota({.user = {kExact, "ann"}}, "producer_byte_rate"));
+  RunFor(seconds(2));
+  EXPECT_TRUE(west_.image().security.quotas.Contains({.user = {kExact, "ann"}}));
+}
+
+TEST_F(Following, CopiesQuotasALastTimeInAPromotion) {
+  StartMirror([](v1::MirrorSpec& spec) { spec.set_sync_interval_ms(3'600'000); });
+  ASSERT_TRUE(cluster::SecurityAdmin(east_.cluster())
+                  .SetQuota({.user = {security::QuotaName::Kind::kExact, "ann"}},
+                            {{"producer_byte_rate", 1e6}}));
+  Promote(west_);
+  AwaitWritable(west_);
+  EXPECT_EQ(west_.image().security.quotas.size(), 1U);
+}
+
 TEST_F(Following, ConfinesAclsToItsFilters) {
   using security::Resource;
   security::Settings enforced;

@@ -213,6 +213,11 @@ function MoreOptions(props: DraftProps): JSX.Element {
         onChange={(copiesAcls) => edit({ copiesAcls })}
       />
       <Checkbox
+        label="Copy quotas"
+        value={draft.copiesQuotas}
+        onChange={(copiesQuotas) => edit({ copiesQuotas })}
+      />
+      <Checkbox
         label="Delete records here when the source deletes them"
         value={draft.followsDeletions}
         onChange={(followsDeletions) => edit({ followsDeletions })}

@@ -46,6 +46,7 @@ function syncRows({ spec, topic_count }: Mirror, sync: MirrorSync): SyncRow[] {
     row("Topics and their settings", sync.topics_age_ms, topic_count),
     row("Group offsets", sync.groups_age_ms, sync.group_count),
     row("ACLs", sync.acls_age_ms, sync.acl_count, !spec?.exclude_acls),
+    row("Quotas", sync.quotas_age_ms, sync.quota_count, !spec?.exclude_quotas),
     row("Schemas", sync.schemas_age_ms, sync.schema_count, hasRegistry),
   ];
 }
@@ -117,6 +118,7 @@ function optionItems(spec: MirrorSpec): Record<string, ReactNode> {
     Groups: filtersOf(spec.groups, spec.excluded_groups),
     "Topic settings": filtersOf([], spec.excluded_settings),
     ACLs: spec.exclude_acls ? "Not copied" : "Copied",
+    Quotas: spec.exclude_quotas ? "Not copied" : "Copied",
     "When the source deletes records": spec.follow_deletions ? "Delete them here too" : "Keep them",
     "When uncopied records expire": spec.skip_expired ? "Skip them" : "Stop",
     "Throttle for each node":

@@ -6,7 +6,7 @@
 
 #include "common/access/security_services.h"
 #include "common/metadata/mirror.h"
-#include "common/mirroring/acl_fingerprint.h"
+#include "common/mirroring/fingerprints.h"
 #include "common/security/admin/messages.h"
 #include "common/security/admin/names.h"
 #include "common/security/authorizer.h"

@@ -31,6 +31,8 @@ class Sampler {
 
   void Fill(const Layout& layout, std::byte* into) const {
     for (const Field& field : layout.fields) {
+      // Samples are compared with those of Kafka's library, which lacks these fields.
+      if (std::string_view(field.name).starts_with("weir_")) continue;
       bool is_left_out = shape_.is_bare && field.IsTaggedIn(version_);
       if (field.versions.Has(version_) && !is_left_out) Set(field, into + field.offset);
     }

@@ -9,18 +9,18 @@
 
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/security_records.h"
-#include "common/mirroring/acl_fingerprint.h"
 #include "common/mirroring/acls.h"
+#include "common/mirroring/fingerprints.h"
 #include "common/security/admin/names.h"
 #include "controller/decide/security/limits.h"
 #include "controller/features/mirroring/core/changes.h"
 #include "controller/features/mirroring/core/decisions.h"
+#include "controller/features/mirroring/core/roles.h"
 
 namespace weir::decide {
 namespace {
 
 using security::Acl;
-using AclsByFingerprint = std::map<uint64_t, Acl>;
 
 // An ACL's tag and length in the entry, and its fingerprint in the mirror's record.
 constexpr size_t kAclOverheadBytes = 16;
@@ -86,11 +86,7 @@ std::vector<AclChange> AclChangesFor(const security::State& state, const AclsByF
 // The source removes nothing from a promoted topic. A pattern is first replaced by its name.
 std::vector<AclChange> SparingPromoted(const MirrorDraft& draft,
                                        const std::vector<AclChange>& changes) {
-  std::set<std::string> promoted;
-  for (const auto& [id, topic] : draft.image().mirrored_topics) {
-    if (draft.OwnTopic(id) == nullptr || topic.phase < metadata::MirrorPhase::kSealing) continue;
-    promoted.insert(draft.image().topics.Find(id)->name);
-  }
+  const std::set<std::string> promoted = draft.PromotedTopics();
   std::vector<AclChange> spared;
   std::set<Acl> named;
   for (const AclChange& change : changes) {
@@ -131,12 +127,8 @@ bool AddAclChanges(Draft& step, metadata::Mirror mirror, std::set<uint64_t> copi
   return count == changes.size();
 }
 
-}  // namespace
-
-Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
+Answer<void> FollowAcls(MirrorDraft& draft, const AclsByFingerprint& wanted) {
   const metadata::Mirror mirror = draft.mirror();
-  if (mirror.is_paused || draft.has_ended()) return {};
-  const AclsByFingerprint wanted = CopyableAcls(draft, source);
   std::set<uint64_t> copied;
   std::set<uint64_t> gone;
   for (const uint64_t fingerprint : mirror.copied_acls) {
@@ -167,6 +159,17 @@ Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
   });
   if (!is_complete) draft.MarkFull();
   return merged;
+}
+
+}  // namespace
+
+// A DENY must find its role's members when it arrives, and keep them until it is gone.
+Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
+  if (draft.mirror().is_paused || draft.has_ended()) return {};
+  const AclsByFingerprint wanted = CopyableAcls(draft, source);
+  RETURN_IF_ERROR(FollowRoles(draft, source, wanted));
+  RETURN_IF_ERROR(FollowAcls(draft, wanted));
+  return RemoveUnusedRoles(draft, source);
 }
 
 }  // namespace weir::decide

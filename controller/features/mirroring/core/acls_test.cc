@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "common/metadata/security_records.h"
-#include "common/mirroring/acl_fingerprint.h"
+#include "common/mirroring/fingerprints.h"
 #include "controller/decide/security/limits.h"
 #include "controller/features/mirroring/core/mirrors_fixture.h"
 

@@ -17,6 +17,7 @@ void SyncTopics(MirrorDraft& draft, const MirrorRequest::Topics& source, uint64_
 Answer<void> HoldTopics(MirrorDraft& draft, const MirrorRequest::Topics& source, uint64_t seed);
 
 Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source);
+Answer<void> SyncQuotas(MirrorDraft& draft, const MirrorRequest::Quotas& source);
 
 Answer<void> SetPhase(MirrorDraft& draft, const MirrorRequest::Phase& change);
 Answer<void> FinishPromotion(MirrorDraft& draft, const MirrorRequest::Promotion& promotion);

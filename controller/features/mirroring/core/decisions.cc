@@ -132,6 +132,8 @@ Answer<void> AddMirrorChange(MirrorDraft& draft, const MirrorRequest& request, u
       return TruncateHeld(draft, request.truncate());
     case MirrorRequest::kSyncAcls:
       return SyncAcls(draft, request.sync_acls());
+    case MirrorRequest::kSyncQuotas:
+      return SyncQuotas(draft, request.sync_quotas());
     case MirrorRequest::kSetPhase:
       return SetPhase(draft, request.set_phase());
     case MirrorRequest::kFinishPromotion:
@@ -160,7 +162,8 @@ Decision Decide(const Image& tip, const ChangeMirror& command, Now now) {
   Answer<void> added = metadata::RequireLevel(tip, metadata::kMirroringLevel, "mirrors");
   if (added) added = AddMirrorChange(draft, request, command.seed);
   if (!added) return {std::nullopt, std::unexpected(added.error())};
-  if (request.has_sync_topics() || request.has_sync_acls()) return std::move(draft).FinishSync();
+  if (request.has_sync_topics() || request.has_sync_acls() || request.has_sync_quotas())
+    return std::move(draft).FinishSync();
   return std::move(draft).Finish();
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <set>
 #include "common/metadata/mirror.h"
 #include "controller/decide/draft.h"
 #include "controller/features/mirroring/core/commands.h"
@@ -29,6 +30,8 @@ class MirrorDraft {
   bool has_ended() const;
   // Null unless the topic belongs to this mirror.
   const metadata::MirroredTopic* OwnTopic(const TopicId& id) const;
+  // The names of its own topics that no longer follow the source.
+  std::set<std::string> PromotedTopics() const;
 
   // Runs `Answer<void> step(Draft&)`, unless the entry is full. A step that is refused leaves
   // nothing behind. One that does not fit any more makes the entry full.

@@ -9,12 +9,16 @@ namespace {
 
 Answer<void> RestoreMirror(Restoration& entry, metadata::Mirror mirror) {
   const metadata::Image& image = entry.image();
-  if (auto allowed = metadata::RequireLevel(image, metadata::kMirroringLevel, "its mirrors");
-      !allowed) {
+  const int32_t level = mirror.copied_members.empty() && mirror.copied_quotas.empty()
+                            ? metadata::kMirroringLevel
+                            : metadata::kRacksLevel;
+  if (auto allowed = metadata::RequireLevel(image, level, "its mirrors"); !allowed) {
     return RefuseRecord(allowed.error().message);
   }
   if (image.mirrors.Contains(mirror.name)) return {};
   if (!metadata::ValidateTopicName(mirror.name) || mirror.copied_acls.size() > kMirrorAclsMax ||
+      mirror.copied_members.size() > kMirrorMembersMax ||
+      mirror.copied_quotas.size() > kMirrorQuotasMax ||
       mirror.spec.size() > kMirrorDefinitionBytesMax ||
       mirror.source_cluster_id.size() > kWordBytesMax) {
     return RefuseRecord("it has a mirror that is too large, or has an invalid name");

@@ -23,6 +23,7 @@
 #include "storage/features/mirroring/schemas/schema_sync.h"
 #include "storage/features/mirroring/source/acls.h"
 #include "storage/features/mirroring/source/groups.h"
+#include "storage/features/mirroring/source/quotas.h"
 #include "storage/features/mirroring/source/topics.h"
 
 namespace weir::mirror {
@@ -57,8 +58,13 @@ class AccountReader {
     if (!read) co_return std::unexpected(read.error());
     if (!link_.spec.exclude_acls()) {
       const Answer<SourceAcls> acls = co_await ReadSourceAcls(link_);
-      image_.security = mirrors_.image().security;
+      RefreshSecurity();
       accountant_.AddAcls(acls);
+    }
+    if (!link_.spec.exclude_quotas()) {
+      const Answer<SourceQuotas> quotas = co_await ReadSourceQuotas(link_);
+      RefreshSecurity();
+      accountant_.AddQuotas(quotas);
     }
     if (!link_.spec.source().schema_registry_url().empty()) {
       const Answer<int32_t> compared = co_await CompareSchemas(link_, kAccountTimeMax);
@@ -75,6 +81,15 @@ class AccountReader {
   }
 
  private:
+  // A round may have copied more while the source was read.
+  void RefreshSecurity() {
+    image_.security = mirrors_.image().security;
+    const metadata::Mirror* current = mirrors_.image().mirrors.Find(mirror_.name);
+    if (current == nullptr) return;
+    mirror_.copied_members = current->copied_members;
+    mirror_.copied_quotas = current->copied_quotas;
+  }
+
   // Returns those that are or should be copied.
   std::vector<std::string> ListTopics() {
     const TopicsByName own = MirroredTopicsOf(image_, mirror_.name);
@@ -255,7 +270,7 @@ class AccountReader {
 
   const MirrorDirectory& mirrors_;
   metadata::Image image_;
-  const metadata::Mirror mirror_;
+  metadata::Mirror mirror_;
   const Filters filters_;
   Link link_;
   kafka::client::MetadataPtr source_;

@@ -19,8 +19,8 @@
 #include "storage/features/mirroring/schemas/registry_request.h"
 #include "storage/features/mirroring/source/acls.h"
 #include "storage/features/mirroring/source/groups.h"
+#include "storage/features/mirroring/source/quotas.h"
 #include "storage/features/mirroring/source/topics.h"
-#include "storage/kafka/schema/describe_client_quotas.h"
 #include "storage/kafka/schema/describe_user_scram_credentials.h"
 
 namespace weir::mirror {
@@ -33,33 +33,17 @@ using kafka::client::Client;
 constexpr Duration kCheckTimeMax = std::chrono::seconds(120);
 constexpr int32_t kNodesPerPage = 1000;
 
-// Both requests have an error for the whole response.
-template <class Api>
-host::Task<Answer<kafka::client::Received<typename Api::Response>>> AskAnyBroker(
-    Client client, typename Api::Request request, std::string what) {
+host::Task<Answer<std::vector<std::string>>> ReadScramUsers(Client client) {
   const auto connection = co_await client.Any();
   if (!connection) co_return std::unexpected(connection.error());
-  auto response = co_await (*connection)->template Call<Api>(request);
-  if (!response || response->message.error_code == 0) co_return response;
-  co_return std::unexpected(
-      SourceRefusal(static_cast<ErrorCode>(response->message.error_code), what));
-}
-
-host::Task<Answer<std::vector<std::string>>> ReadScramUsers(Client client) {
-  const auto response = co_await AskAnyBroker<kafka::DescribeUserScramCredentialsApi>(
-      std::move(client), {.users = std::nullopt}, "DescribeUserScramCredentials");
+  const kafka::DescribeUserScramCredentialsRequest all{.users = std::nullopt};
+  const auto response = co_await (*connection)->Call<kafka::DescribeUserScramCredentialsApi>(all);
   if (!response) co_return std::unexpected(response.error());
+  if (const ErrorCode code{response->message.error_code}; code != ErrorCode::kNone)
+    co_return std::unexpected(SourceRefusal(code, "DescribeUserScramCredentials"));
   std::vector<std::string> users;
   for (const auto& result : response->message.results) users.emplace_back(result.user);
   co_return users;
-}
-
-host::Task<Answer<int32_t>> CountQuotas(Client client) {
-  const auto response = co_await AskAnyBroker<kafka::DescribeClientQuotasApi>(
-      std::move(client), {}, "DescribeClientQuotas");
-  if (!response) co_return std::unexpected(response.error());
-  const auto& entries = response->message.entries;
-  co_return static_cast<int32_t>(entries ? entries->size() : 0);
 }
 
 // Whoever may alter the cluster may also list its nodes.
@@ -153,7 +137,7 @@ class SourceCheck {
     for (const auto& [name, topic] : survey_.topics) topics.insert(name);
     if (!link_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(link_, topics);
     survey_.scram_users = co_await ReadScramUsers(client);
-    survey_.quota_count = co_await CountQuotas(client);
+    if (!link_.spec.exclude_quotas()) survey_.quotas = co_await ReadSourceQuotas(link_);
   }
 
   host::Task<void> SurveyRegistry() {

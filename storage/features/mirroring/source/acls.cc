@@ -27,7 +27,8 @@ host::Task<Answer<SourceAcls>> ReadAllAcls(kafka::client::Client client) {
                                            .principal_filter = std::nullopt,
                                            .host_filter = std::nullopt,
                                            .operation = kAny,
-                                           .permission_type = kAny};
+                                           .permission_type = kAny,
+                                           .weir_include_roles = true};
   const auto response = co_await (*connection)->Call<kafka::DescribeAclsApi>(request);
   if (!response) co_return std::unexpected(response.error());
   co_return AclsIn(response->message);
@@ -62,7 +63,7 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
     for (const security::Acl& acl : all.copied) {
       if (here.acls.Contains(acl)) acls.shared.push_back(acl);
     }
-    return acls;
+    return WithNamedRoles(std::move(acls));
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }

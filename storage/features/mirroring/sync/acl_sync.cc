@@ -5,7 +5,11 @@
 #include <string>
 #include <utility>
 
+#include "common/metadata/cluster_config.h"
+#include "common/metadata/features.h"
 #include "common/metadata/security_records.h"
+#include "common/security/admin/names.h"
+#include "common/security/authorizer.h"
 #include "storage/features/mirroring/source/acls.h"
 #include "storage/features/mirroring/sync/calls.h"
 
@@ -24,15 +28,23 @@ Problem UnreadAclsProblem(const std::string& mirror, const Refusal& error) {
 
 Problem OmittedAclsProblem(const std::string& mirror, const std::vector<std::string>& reasons) {
   const std::string others =
-      reasons.size() > 1 ? " (and " + std::to_string(reasons.size() - 1) + " more ACLs)" : "";
+      reasons.size() > 1 ? " (and " + std::to_string(reasons.size() - 1) + " more)" : "";
   return {Causes::CAUSE_NOT_COPIED, reasons.front() + others,
-          "change the ACL at the source, or " + HowToStopAcls(mirror)};
+          "change it at the source, or " + HowToStopAcls(mirror)};
 }
 
-node::v1::ChangeMirrorRequest AclChangeOf(const std::vector<security::Acl>& acls) {
+bool HasMembers(const security::State& here, const std::string& name, const security::Role& role) {
+  const security::Role* stored = here.roles.Find(name);
+  return stored != nullptr && std::ranges::includes(stored->members, role.members);
+}
+
+node::v1::ChangeMirrorRequest AclChangeOf(const std::vector<security::Acl>& acls,
+                                          const std::map<std::string, security::Role>& roles) {
   node::v1::ChangeMirrorRequest request;
   auto& sync = *request.mutable_sync_acls();
   for (const security::Acl& acl : acls) *sync.add_acls() = metadata::ToRecord(acl).security().acl();
+  for (const auto& [name, role] : roles)
+    *sync.add_roles() = metadata::ToRecord(name, role).security().role();
   return request;
 }
 
@@ -45,12 +57,14 @@ host::Task<RoundResult> AclSync::Follow() {
   snapshot_.SetAcls(*source);
   // Those that were copied stay, since the source has not said that they are gone.
   if (!source->has_authorizer) co_return RoundResult();
-  if (!IsStored(source->copied)) {
+  const Wanted wanted = WantedOf(*source);
+  if (!IsStored(wanted)) {
     sent_.reset();
-    const Answer<Omissions> omissions = co_await SubmitChange(&scope_, AclChangeOf(source->copied));
+    const Answer<Omissions> omissions =
+        co_await SubmitChange(&scope_, AclChangeOf(wanted.acls, wanted.roles));
     if (!omissions) co_return RoundResult::Failed(ControllerProblem(omissions.error()));
     for (const auto& omission : *omissions) source->refused.push_back(omission.message());
-    if (omissions->empty()) sent_ = source->copied;
+    if (omissions->empty()) sent_ = wanted;
   }
   RoundResult result;
   for (const security::Acl& acl : source->copied) {
@@ -62,12 +76,33 @@ host::Task<RoundResult> AclSync::Follow() {
   co_return result;
 }
 
+AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
+  Wanted wanted{source.copied};
+  if (!source.roles || !metadata::RequireLevel(scope_.image(), metadata::kRacksLevel, ""))
+    return wanted;
+  const security::Authorizer& authorizer = scope_.core()->access->authorizer();
+  for (const auto& [name, role] : *source.roles) {
+    if (!authorizer.NamesSuperUser(std::string(security::kRolePrefix) + name)) {
+      wanted.roles.emplace(name, role);
+    } else if (!HasMembers(scope_.image().security, name, role)) {
+      source.refused.push_back(
+          "role " + security::Quoted(name) +
+          " is not copied, because it is in --super_users: set its members here with weir role");
+    }
+  }
+  return wanted;
+}
+
 // Somebody may have deleted one here since.
-bool AclSync::IsStored(const std::vector<security::Acl>& acls) const {
+bool AclSync::IsStored(const Wanted& wanted) const {
   const metadata::Mirror* mirror = scope_.link().mirror();
-  const bool owns_none = mirror != nullptr && mirror->copied_acls.empty();
-  const auto exists = [&](const auto& acl) { return scope_.image().security.acls.Contains(acl); };
-  return (owns_none || sent_ == acls) && std::ranges::all_of(acls, exists);
+  const security::State& here = scope_.image().security;
+  const bool owns_none =
+      mirror != nullptr && mirror->copied_acls.empty() && mirror->copied_members.empty();
+  const auto has_acl = [&](const auto& acl) { return here.acls.Contains(acl); };
+  const auto has_role = [&](const auto& role) { return HasMembers(here, role.first, role.second); };
+  return (owns_none || sent_ == wanted) && std::ranges::all_of(wanted.acls, has_acl) &&
+         std::ranges::all_of(wanted.roles, has_role);
 }
 
 }  // namespace weir::mirror

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the ACLs for topics, groups and transactional ids follow the source's. The controller
-// deletes only those that the mirror has created. One strand.
+// Makes the ACLs for topics, groups and transactional ids, and their roles, follow the source's.
+// The controller deletes only those that the mirror has created. One strand.
 #pragma once
 
 #include <optional>
 #include <vector>
 
+#include <map>
+#include <string>
 #include "common/security/acl.h"
 #include "storage/features/mirroring/account/core/source_snapshot.h"
 #include "storage/features/mirroring/link/scope.h"
@@ -21,12 +23,20 @@ class AclSync {
   host::Task<RoundResult> Follow();
 
  private:
-  bool IsStored(const std::vector<security::Acl>& acls) const;
+  struct Wanted {
+    std::vector<security::Acl> acls;
+    std::map<std::string, security::Role> roles = {};
+    bool operator==(const Wanted&) const = default;
+  };
+
+  // Adds the roles that it leaves out to `source.refused`.
+  Wanted WantedOf(SourceAcls& source) const;
+  bool IsStored(const Wanted& wanted) const;
 
   const Scope& scope_;
   SourceSnapshot& snapshot_;
   // What the controller was last sent.
-  std::optional<std::vector<security::Acl>> sent_;
+  std::optional<Wanted> sent_;
 };
 
 }  // namespace weir::mirror

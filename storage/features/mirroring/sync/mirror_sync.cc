@@ -7,6 +7,7 @@
 
 #include "storage/features/mirroring/sync/calls.h"
 #include "storage/features/mirroring/sync/core/caught_up.h"
+#include "storage/features/mirroring/sync/quota_sync.h"
 
 namespace weir::mirror {
 namespace {
@@ -50,6 +51,11 @@ MirrorSync::MirrorSync(const storage::ShardCore& core, const metadata::Mirror& m
     status_.Forget(SyncPart::kAcls);
   } else {
     AddPart(SyncPart::kAcls, [this] { return parts_.acls.Follow(); });
+  }
+  if (spec.exclude_quotas()) {
+    status_.Forget(SyncPart::kQuotas);
+  } else {
+    AddPart(SyncPart::kQuotas, [this] { return FollowQuotas(&scope_, &status_.snapshot()); });
   }
   if (spec.source().schema_registry_url().empty()) {
     status_.Forget(SyncPart::kSchemas);

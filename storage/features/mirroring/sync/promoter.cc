@@ -17,6 +17,7 @@
 #include "storage/features/mirroring/sync/calls.h"
 #include "storage/features/mirroring/sync/core/caught_up.h"
 #include "storage/features/mirroring/sync/core/promotion.h"
+#include "storage/features/mirroring/sync/quota_sync.h"
 
 namespace weir::mirror {
 namespace {
@@ -55,7 +56,7 @@ class PromotionAttempt {
     const Instant quiet_at = scope_.Now() + kQuietTime;
     if (is_caught_up) Announce("settings, ACLs, schemas and group offsets are copied a last time");
     if (!ready_.empty()) co_await CopySettings();
-    if (!ready_.empty()) co_await CopyAclsAndSchemas();
+    if (!ready_.empty()) co_await CopySecurityAndSchemas();
     if (!ready_.empty()) co_await CopyOffsets();
     if (!ready_.empty()) co_await CheckQuiet(quiet_at);
     if (!ready_.empty()) co_await Seal();
@@ -172,15 +173,18 @@ class PromotionAttempt {
     });
   }
 
-  host::Task<void> CopyAclsAndSchemas() {
-    const admin::v1::MirrorSpec& spec = scope_.link().spec;
-    if (!spec.exclude_acls()) {
-      const RoundResult acls = co_await parts_.acls.Follow();
-      for (const auto& [topic, problem] : acls.problems) {
-        if (!IsOmission(topic, problem)) co_return Fail(problem);
-      }
+  void FailUnlessOmissions(const RoundResult& round) {
+    for (const auto& [topic, problem] : round.problems) {
+      if (!IsOmission(topic, problem)) Fail(problem);
     }
-    if (spec.source().schema_registry_url().empty()) co_return;
+  }
+
+  host::Task<void> CopySecurityAndSchemas() {
+    const admin::v1::MirrorSpec& spec = scope_.link().spec;
+    if (!spec.exclude_acls()) FailUnlessOmissions(co_await parts_.acls.Follow());
+    if (!ready_.empty() && !spec.exclude_quotas())
+      FailUnlessOmissions(co_await FollowQuotas(&scope_, &status_.snapshot()));
+    if (ready_.empty() || spec.source().schema_registry_url().empty()) co_return;
     const RoundResult schemas = co_await parts_.schemas.Follow();
     for (const auto& [topic, problem] : schemas.problems) Fail(problem);
   }

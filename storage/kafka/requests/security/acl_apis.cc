@@ -146,6 +146,12 @@ void DescribeAclsApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeAclsApi
       AddDescribedAcl(*acl, response.resources);
     }
   }
+  if (filter && call->request().weir_include_roles) {
+    auto& roles = response.weir_roles.emplace();
+    for (const auto& [name, role] : broker.catalog->image().security.roles) {
+      roles.push_back({name, {role.members.begin(), role.members.end()}});
+    }
+  }
   call->Answer(response);
 }
 

@@ -12,6 +12,8 @@
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "common/mirroring/acls.h"
+#include "common/mirroring/fingerprints.h"
+#include "common/security/admin/quota_keys.h"
 #include "common/security/identity.h"
 #include "storage/features/mirroring/core/filters.h"
 
@@ -182,17 +184,59 @@ void Accountant::AddGroup(const std::string& group, const LocalGroup& here,
   }
 }
 
+void Accountant::AddRoles(const SourceAcls& acls) const {
+  if (!acls.roles) {
+    for (const security::Acl& acl : acls.copied) {
+      const auto role = RoleOf(acl);
+      if (!role) continue;
+      account.Add(
+          acl.permission == security::Permission::kDeny && !image.security.roles.Contains(*role),
+          "acl", TextOf(acl),
+          "the source does not tell the members of its role; set them with weir role");
+    }
+    return;
+  }
+  for (const auto& [name, role] : *acls.roles) {
+    const security::Role* stored = image.security.roles.Find(name);
+    const security::Role here = stored != nullptr ? *stored : security::Role();
+    for (const std::string& member : role.members) {
+      if (std::ranges::binary_search(here.members, member)) continue;
+      account.Missing("role", name,
+                      member + " is not a member here; see weir mirror describe " + mirror.name +
+                          ", or use weir role add");
+    }
+    for (const std::string& member : here.members) {
+      if (std::ranges::binary_search(role.members, member)) continue;
+      const bool is_revoked =
+          std::ranges::binary_search(mirror.copied_members, MemberFingerprintOf(name, member));
+      account.Add(is_revoked, "role", name,
+                  member + " is a member only here; remove it if the source has revoked it");
+    }
+  }
+}
+
+void Accountant::AddQuotas(const Answer<SourceQuotas>& quotas) const {
+  if (!quotas) return account.Missing("quota", "", quotas.error().message);
+  for (const auto& [entity, reason] : quotas->left_out) account.LeftOut("quota", entity, reason);
+  if (!quotas->is_listed) return;
+  auto planned = image.security.quotas;
+  for (const QuotaChange& change : PlanQuotas(quotas->copied, mirror, image.security).changes) {
+    account.Missing("quota", TextOf(change.entity),
+                    "its last change is not copied; see weir mirror describe " + mirror.name);
+    planned.Set(change.entity, change.values);
+  }
+  for (const auto& [entity, values] : planned) {
+    const auto source = quotas->copied.find(entity);
+    if (source == quotas->copied.end() ? values.empty() : source->second == values) continue;
+    account.LeftOut("quota", TextOf(entity),
+                    "this cluster has values of its own; remove them to follow the source");
+  }
+}
+
 void Accountant::AddAcls(const Answer<SourceAcls>& acls) const {
   if (!acls) return account.Missing("acl", "", acls.error().message);
+  AddRoles(*acls);
   for (const security::Acl& acl : acls->copied) {
-    if (acl.principal.starts_with(security::kRolePrefix) &&
-        !image.security.roles.Contains(acl.principal.substr(security::kRolePrefix.size()))) {
-      account.Add(acl.permission == security::Permission::kDeny, "acl", TextOf(acl),
-                  "roles are not copied, so it applies to nobody; use weir role create");
-    } else if (acl.principal.starts_with(security::kRolePrefix)) {
-      account.LeftOut("acl", TextOf(acl),
-                      "the members of its role are neither copied nor compared");
-    }
     if (image.security.acls.Contains(acl)) continue;
     account.Missing("acl", TextOf(acl),
                     "it is not copied; see weir mirror describe " + mirror.name);

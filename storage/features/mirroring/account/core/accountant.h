@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides of each topic, partition, setting, group and ACL of a source whether it is copied, left
-// out for a reason, or missing. Pure.
+// Decides of each topic, partition, setting, group, ACL, role and quota of a source whether it is
+// copied, left out for a reason, or missing. Pure.
 #pragma once
 
 #include <map>
@@ -11,6 +11,7 @@
 #include "storage/features/mirroring/compare/core/removal.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/groups/core/local_offset.h"
+#include "storage/features/mirroring/source/core/quotas.h"
 #include "storage/features/mirroring/source/core/responses.h"
 
 namespace weir::mirror {
@@ -34,6 +35,8 @@ struct Accountant {
                 const std::map<PartitionId, Offset>& source_ends, bool is_syncing) const;
   void AddQueueSettings(const std::string& group, const Answer<SourceSettings>& settings) const;
   void AddAcls(const Answer<SourceAcls>& acls) const;
+  void AddRoles(const SourceAcls& acls) const;
+  void AddQuotas(const Answer<SourceQuotas>& quotas) const;
 };
 
 }  // namespace weir::mirror

@@ -42,6 +42,7 @@ void SourceSnapshot::Compare(const Accountant& accountant,
     account.LeftOut("group", "", groups.error().message);
   }
   if (acls_ && !spec.exclude_acls()) accountant.AddAcls(*acls_);
+  if (quotas_ && !spec.exclude_quotas()) accountant.AddQuotas(*quotas_);
 }
 
 void SourceSnapshot::CompareGroups(const Accountant& accountant, const LocalGroups& here) const {

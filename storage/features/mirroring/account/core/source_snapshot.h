@@ -26,6 +26,7 @@ class SourceSnapshot {
   }
   void KeepGroups(const std::set<std::string>& groups);
   void SetAcls(SourceAcls acls) { acls_ = std::move(acls); }
+  void SetQuotas(SourceQuotas quotas) { quotas_ = std::move(quotas); }
 
   void Compare(const Accountant& accountant, const Answer<LocalGroups>& groups) const;
 
@@ -36,6 +37,7 @@ class SourceSnapshot {
   std::map<std::string, std::shared_ptr<const SourceSettings>> topics_;
   std::map<std::string, Offsets> groups_;
   std::optional<SourceAcls> acls_;
+  std::optional<SourceQuotas> quotas_;
 };
 
 }  // namespace weir::mirror

@@ -7,16 +7,16 @@
 namespace weir::mirror {
 namespace {
 
-constexpr size_t kShownNamesMax = 5;
 constexpr size_t kShownNameBytesMax = 160;
 constexpr int kFindingsMax = 200;
 
 }  // namespace
 
-void CheckFindings::Add(const CheckFinding& finding, const std::string& name) {
+void CheckFindings::Add(const CheckFinding& finding, const std::string& name, size_t shown_max) {
   Names& names = names_[finding];
-  if (++names.count > kShownNamesMax) return;
-  names.first += (names.count == 1 ? ": " : ", ") + Excerpt(name, kShownNameBytesMax);
+  if (++names.count > shown_max) return;
+  names.first +=
+      (++names.shown == 1 ? ": " : ", ") + AsciiExcerpt(Excerpt(name, kShownNameBytesMax));
 }
 
 void CheckFindings::PutInto(admin::v1::CheckMirrorResponse& response) const {
@@ -29,9 +29,9 @@ void CheckFindings::PutInto(admin::v1::CheckMirrorResponse& response) const {
       added.set_next_step("check fewer topics at a time");
       return;
     }
-    std::string message = AsciiExcerpt(finding.message) + AsciiExcerpt(names.first);
-    if (names.count > kShownNamesMax) {
-      message += " and " + std::to_string(names.count - kShownNamesMax) + " more";
+    std::string message = AsciiExcerpt(finding.message) + names.first;
+    if (names.count > names.shown) {
+      message += " and " + std::to_string(names.count - names.shown) + " more";
     }
     added.set_message(message);
     added.set_next_step(AsciiExcerpt(finding.next_step));

@@ -26,7 +26,7 @@ class CheckFindings {
  public:
   void Add(const CheckFinding& finding) { names_.try_emplace(finding); }
   // The names of equal findings follow their message, after a colon.
-  void Add(const CheckFinding& finding, const std::string& name);
+  void Add(const CheckFinding& finding, const std::string& name, size_t shown_max = 5);
 
   // Blocking ones come first.
   void PutInto(admin::v1::CheckMirrorResponse& response) const;
@@ -35,6 +35,7 @@ class CheckFindings {
   struct Names {
     std::string first;
     size_t count = 0;
+    size_t shown = 0;
   };
   std::map<CheckFinding, Names> names_;
 };

@@ -346,18 +346,26 @@ class Assessment {
       findings_.Add(
           {kAdvice, "users", "passwords cannot be copied, and these SCRAM users are missing here",
            "create them with weir user create"},
-          user);
+          user, /*shown_max=*/1000);
     }
   }
 
   void AssessQuotas() {
-    const Answer<int32_t>& count = survey_.quota_count;
-    if (count && *count == 0) return;
+    if (!survey_.quotas) {
+      return findings_.Add({kBlocking, "quotas",
+                            "the source's quotas cannot be read: " + survey_.quotas.error().message,
+                            "run the check again, or use --no-quotas"});
+    }
+    for (const auto& [entity, reason] : survey_.quotas->left_out) {
+      findings_.Add({kAdvice, "quotas", "quotas are not copied (" + reason + ") for",
+                     "set those that you need with weir quota set"},
+                    entity.empty() ? "some clients" : entity);
+    }
+    if (survey_.quotas->copied.empty()) return;
     findings_.Add({kAdvice, "quotas",
-                   count ? "quotas are not copied: the source has " + std::to_string(*count)
-                         : "quotas are not copied, and the source's cannot be listed: " +
-                               count.error().message,
-                   "set those that you need with weir quota set"});
+                   "quotas are copied, and apply to each node here too: the source has " +
+                       std::to_string(survey_.quotas->copied.size()),
+                   "if the clusters differ in size, set other values here, or use --no-quotas"});
   }
 
   void AssessSchemas() {

@@ -12,6 +12,7 @@
 #include "common/base/error_code.h"
 #include "common/metadata/image.h"
 #include "proto/admin/mirrors.pb.h"
+#include "storage/features/mirroring/source/core/quotas.h"
 #include "storage/features/mirroring/source/core/responses.h"
 #include "storage/features/mirroring/source/core/settings.h"
 
@@ -53,7 +54,7 @@ struct SourceSurvey {
   // It is not read if the mirror would not copy it.
   Answer<SourceAcls> acls = {};
   Answer<std::vector<std::string>> scram_users = {};
-  Answer<int32_t> quota_count = 0;
+  Answer<SourceQuotas> quotas = {};
   std::optional<Refusal> registry_error = {};
   // In this cluster.
   Answer<int64_t> free_bytes = 0;

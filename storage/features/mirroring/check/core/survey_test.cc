@@ -101,9 +101,9 @@ TEST_F(Survey, NamesWhatDoesNotCarryOver) {
   spec_.add_topics("a*");
   spec_.add_topics("typo");
   survey_.acls = SourceAcls{.other_count = 2, .refused = {"a bad host"}};
-  survey_.scram_users = std::vector<std::string>{"alice", "bob\xff"};
+  survey_.scram_users = std::vector<std::string>{"alice", "bob\xff", "c", "d", "e", "f", "g"};
   image_.security.users.Set("alice", {});
-  survey_.quota_count = 4;
+  survey_.quotas = UnlistedQuotas("it is denied");
   survey_.has_schemas_topic = true;
   ExpectFinding("settings", "vendor.option is not copied");
   ExpectFinding("settings", "min.insync.replicas belongs to one cluster");
@@ -113,8 +113,8 @@ TEST_F(Survey, NamesWhatDoesNotCarryOver) {
   ExpectFinding("topics", "select no topic yet: typo");
   ExpectFinding("acls", "the source has 2");
   ExpectFinding("acls", "a bad host");
-  ExpectFinding("users", "missing here: bob?");
-  ExpectFinding("quotas", "the source has 4");
+  ExpectFinding("users", "missing here: bob?, c, d, e, f, g");
+  ExpectFinding("quotas", "it is denied");
   ExpectFinding("schemas", "--source-registry");
   EXPECT_FALSE(Report().findings(0).is_blocking());
 }

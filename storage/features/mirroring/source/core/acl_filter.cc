@@ -161,4 +161,14 @@ SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copie
   return source;
 }
 
+SourceAcls WithNamedRoles(SourceAcls source) {
+  if (!source.roles) return source;
+  std::map<std::string, security::Role> named;
+  for (const Acl& acl : source.copied) {
+    if (const auto role = RoleOf(acl)) named.try_emplace(*role, (*source.roles)[*role]);
+  }
+  source.roles = std::move(named);
+  return source;
+}
+
 }  // namespace weir::mirror

@@ -27,4 +27,7 @@ SourceAcls FilterAcls(SourceAcls source, const admin::v1::MirrorSpec& spec,
 SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copied,
                            const std::set<std::string>& promoted, const security::State& here);
 
+// Keeps the roles that the copied ACLs name. One that the source lacks has no members.
+SourceAcls WithNamedRoles(SourceAcls source);
+
 }  // namespace weir::mirror

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <set>
 #include "common/base/excerpt.h"
 #include "common/metadata/topic_name.h"
 #include "common/security/admin/names.h"
@@ -169,6 +170,16 @@ Answer<SourceAcls> AclsIn(const kafka::DescribeAclsResponse& response) {
                                security::Quoted(resource.resource_name) +
                                " cannot be stored: " + acl.error().message);
       }
+    }
+  }
+  if (response.weir_roles) {
+    auto& roles = acls.roles.emplace();
+    for (const auto& [name, listed] : *response.weir_roles) {
+      const std::set<std::string_view> members(listed.begin(), listed.end());
+      RETURN_IF_ERROR(security::ValidateRoleName(name));
+      for (const std::string_view member : members)
+        RETURN_IF_ERROR(security::ValidateMember(member));
+      roles[std::string(name)].members = {members.begin(), members.end()};
     }
   }
   std::ranges::sort(acls.copied);

@@ -12,7 +12,7 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
-#include "common/security/acl.h"
+#include "common/security/state.h"
 #include "storage/features/mirroring/source/core/settings.h"
 #include "storage/kafka/schema/describe_acls.h"
 #include "storage/kafka/schema/describe_configs.h"
@@ -54,6 +54,8 @@ struct SourceAcls {
   std::vector<security::Acl> withheld = {};
   // Both clusters have these, whatever the filters make of them. Ascending.
   std::vector<security::Acl> shared = {};
+  // The roles that `copied` names. Nothing if the source does not tell its roles.
+  std::optional<std::map<std::string, security::Role>> roles = {};
 };
 
 // "the source responds to `what` with ERROR_NAME", and the source's own words.

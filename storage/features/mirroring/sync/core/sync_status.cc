@@ -95,6 +95,7 @@ admin::v1::MirrorAccount SyncStatus::LastAccount(const metadata::Image& image,
   constexpr std::pair<SyncPart, const char*> kKinds[] = {{SyncPart::kTopics, "topic"},
                                                          {SyncPart::kGroups, "group"},
                                                          {SyncPart::kAcls, "acl"},
+                                                         {SyncPart::kQuotas, "quota"},
                                                          {SyncPart::kSchemas, "schema"}};
   Account account;
   int64_t age_ms = -1;
@@ -137,9 +138,11 @@ node::v1::ReadSyncResponse SyncStatus::Describe(const metadata::Image& image,
   sync.set_topics_age_ms(AgeMsOf(PartOf(SyncPart::kTopics).synced_at, now));
   sync.set_groups_age_ms(AgeMsOf(PartOf(SyncPart::kGroups).synced_at, now));
   sync.set_acls_age_ms(AgeMsOf(PartOf(SyncPart::kAcls).synced_at, now));
+  sync.set_quotas_age_ms(AgeMsOf(PartOf(SyncPart::kQuotas).synced_at, now));
   sync.set_schemas_age_ms(AgeMsOf(PartOf(SyncPart::kSchemas).synced_at, now));
   sync.set_group_count(PartOf(SyncPart::kGroups).count);
   sync.set_acl_count(PartOf(SyncPart::kAcls).count);
+  sync.set_quota_count(PartOf(SyncPart::kQuotas).count);
   sync.set_schema_count(PartOf(SyncPart::kSchemas).count);
   for (const std::string& group : active_groups_ | std::views::take(kActiveGroupsMax))
     sync.add_active_groups(group);

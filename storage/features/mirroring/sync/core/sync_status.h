@@ -19,14 +19,23 @@
 namespace weir::mirror {
 
 // Each runs by itself.
-enum class SyncPart : uint8_t { kTopics, kGroups, kAcls, kSchemas, kPromotion, kSealing, kWatch };
+enum class SyncPart : uint8_t {
+  kTopics,
+  kGroups,
+  kAcls,
+  kQuotas,
+  kSchemas,
+  kPromotion,
+  kSealing,
+  kWatch
+};
 
 struct RoundResult {
   // By topic, of which "" is the whole mirror.
   std::map<std::string, Problem> problems = {};
   // Nothing was missed that another try could bring.
   bool is_complete = true;
-  // The groups, ACLs or schema versions that are copied.
+  // The groups, ACLs, quotas or schema versions that are copied.
   int32_t count = 0;
   // What a rule leaves out, by name, with the reason.
   std::map<std::string, std::string> left_out = {};

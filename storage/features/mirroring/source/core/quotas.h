@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which of a source's quotas a mirror copies. Nothing in a response is trusted. Pure.
+#pragma once
+
+#include <map>
+#include <string>
+#include "common/base/error_code.h"
+#include "common/mirroring/quota_plan.h"
+#include "proto/admin/mirrors.pb.h"
+#include "storage/kafka/schema/describe_client_quotas.h"
+
+namespace weir::mirror {
+
+struct SourceQuotas {
+  // Without that, `copied` is empty although the source may have quotas.
+  bool is_listed = true;
+  Quotas copied = {};
+  // By entity, why it or one of its values is not copied. The empty name stands for all.
+  std::map<std::string, std::string> left_out = {};
+};
+
+SourceQuotas UnlistedQuotas(std::string reason);
+SourceQuotas QuotasIn(const kafka::DescribeClientQuotasResponse& response,
+                      const admin::v1::MirrorSpec& spec);
+
+}  // namespace weir::mirror

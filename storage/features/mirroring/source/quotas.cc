@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/source/quotas.h"
+
+#include "common/metadata/cluster_config.h"
+#include "common/metadata/features.h"
+
+namespace weir::mirror {
+
+host::Task<Answer<SourceQuotas>> ReadSourceQuotas(Link link) {
+  const auto allowed =
+      metadata::RequireLevel(link.core->image(), metadata::kRacksLevel, "copied quotas");
+  if (!allowed) co_return UnlistedQuotas(allowed.error().message);
+  const auto connection = co_await link.client.Any();
+  if (!connection) co_return std::unexpected(connection.error());
+  if (!(*connection)->VersionOf(kafka::DescribeClientQuotasRequest::kMessage))
+    co_return UnlistedQuotas("the source does not support DescribeClientQuotas");
+  const kafka::DescribeClientQuotasRequest all;
+  const auto response = co_await (*connection)->Call<kafka::DescribeClientQuotasApi>(all);
+  if (!response) co_return std::unexpected(response.error());
+  co_return QuotasIn(response->message, link.spec);
+}
+
+}  // namespace weir::mirror
