@@ -64,6 +64,42 @@ TEST_F(ScrubTest, IsFollowedByOneBackup) {
   EXPECT_EQ(status().backed_up_at, backed_up_at);
 }
 
+TEST_F(ScrubTest, OfOneTopicDoesNotStarveTheBackgroundScrub) {
+  TestRemoteLog& watched = AddTopic("a");
+  TestRemoteLog& other = AddTopic("b");
+  watched.AppendObjects(1);
+  other.AppendObjects(1);
+  SetScrubRate(0);
+  StartNode();
+  RunRound();
+  bucket_.Corrupt(other.KeyOfObject(0), 30);
+  SetScrubRate(1 << 30);
+  for (int i = 0; i < 10; ++i) {
+    Scrub(watched.keys().partition.topic);
+    world_.RunFor(kWindow / 7);
+  }
+  EXPECT_THAT(status_.damaged, testing::ElementsAre(Key(other.KeyOfObject(0))));
+}
+
+TEST_F(ScrubTest, ABackupFollowsEachRepair) {
+  TestRemoteLog& log = AddTopic("a");
+  log.AppendObjects(2);
+  StartNode();
+  const auto backup_after_marking = [&](const OffsetRanges& damaged) {
+    metadata::RemoteLog remote = log.remote();
+    Root root = DecodeRoot(remote.root).value();
+    root.damaged = damaged;
+    remote.root = EncodeRoot(root);
+    image_.remote_logs.Set(log.keys().partition, remote);
+    maintenance_->Reconsider();
+    world_.RunFor(kWindow / 20);
+    return status().backed_up_at.value().ms;
+  };
+  const int64_t first = backup_after_marking({});
+  EXPECT_EQ(backup_after_marking({{Offset(0), Offset(1)}}), first);
+  EXPECT_GT(backup_after_marking({}), first);
+}
+
 TEST_F(ScrubTest, DoesNotSucceedThroughALaterRepair) {
   TestRemoteLog& log = AddTopic("a");
   log.AppendObjects(2);

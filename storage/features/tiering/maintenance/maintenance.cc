@@ -11,6 +11,7 @@
 #include "common/base/planted_bug.h"
 #include "common/host/deadline_timer.h"
 #include "common/metadata/tiering.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/maintenance/backup_guard.h"
 #include "storage/features/tiering/maintenance/backup_retention.h"
 #include "storage/features/tiering/maintenance/core/schedule.h"
@@ -28,6 +29,10 @@ void RecordOutcome(std::optional<Error>& last, const Result<void>& outcome, std:
   last = outcome ? std::nullopt : std::optional(outcome.error());
 }
 
+OffsetRanges DamageOf(const metadata::RemoteLog& log) {
+  return DecodeRoot(log.root).value_or(Root()).damaged;
+}
+
 }  // namespace
 
 class Maintenance::Rounds {
@@ -36,6 +41,7 @@ class Maintenance::Rounds {
   ~Rounds() { parts_.status.maintenance.reset(); }
 
   void FollowSettings();
+  void BackUpAfterRepairs();
   RemoteScrubber& scrubber() { return scrubber_; }
 
  private:
@@ -53,6 +59,10 @@ class Maintenance::Rounds {
   RemoteScrubber scrubber_;
   BackupRetention retention_;
   Sweeper sweeper_;
+  PersistentMap<PartitionId, metadata::RemoteLog> remote_logs_ =
+      parts_.metadata.image().remote_logs;
+  // Set while the newest backups are requested ones, which do not postpone the schedule.
+  std::optional<WallTime> last_scheduled_at_;
   bool is_backup_requested_ = false;
   bool is_backing_up_ = false;
   bool is_sweeping_ = false;
@@ -82,8 +92,19 @@ void Maintenance::Rounds::FollowSettings() {
   WakeSoon();
 }
 
-// The bucket may have lost the newest backup. And a repair uploads under new keys, so earlier
-// backups still refer to the damaged objects.
+// A repair uploads under new keys, so earlier backups still refer to the damaged objects.
+void Maintenance::Rounds::BackUpAfterRepairs() {
+  const auto changed = [this](const PartitionId&, const metadata::RemoteLog* was,
+                              const metadata::RemoteLog* is) {
+    if (was == nullptr || is == nullptr) return;
+    for (const OffsetRange& range : DamageOf(*was)) {
+      if (!Covers(DamageOf(*is), range)) RequestBackup();
+    }
+  };
+  const auto before = std::exchange(remote_logs_, parts_.metadata.image().remote_logs);
+  decltype(remote_logs_)::Diff(before, remote_logs_, changed);
+}
+
 void Maintenance::Rounds::RequestBackup() {
   is_backup_requested_ = true;
   WakeSoon();
@@ -113,8 +134,10 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested)
   if (!backups->empty()) {
     const BackupName& newest = backups->back();
     status().backed_up_at = newest.taken_at;
-    const Duration wait = schedule_.UntilBackup(newest.taken_at, parts_.host.clock.WallNow());
-    if (!is_requested && newest.IsOf(claim) && wait > Duration()) co_return newest.taken_at;
+    const WallTime last = last_scheduled_at_.value_or(newest.taken_at);
+    const Duration wait = schedule_.UntilBackup(last, parts_.host.clock.WallNow());
+    if (!is_requested && newest.IsOf(claim) && wait > Duration()) co_return last;
+    if (is_requested) last_scheduled_at_ = last;
   }
   scrubber_.InspectDamaged();
   // A new scrub would replace the result that somebody is waiting for.
@@ -134,7 +157,8 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested)
     sweep_scope_ = std::make_unique<TaskScope>(parts_.host);
     host::Spawn(SweepAfterGrace(std::move(*round), *written));
   }
-  co_return written->name.taken_at;
+  if (!is_requested) last_scheduled_at_.reset();
+  co_return last_scheduled_at_.value_or(written->name.taken_at);
 }
 
 // All listings precede the barrier, so the image is at least as new as what they show.
@@ -185,8 +209,9 @@ void Maintenance::Reconsider() {
     standby_ = std::make_unique<StandbyBackups>(parts_);
   }
   if (!is_responsible) return rounds_.reset();
-  if (rounds_) return rounds_->FollowSettings();
-  rounds_ = std::make_unique<Rounds>(parts_);
+  if (!rounds_) rounds_ = std::make_unique<Rounds>(parts_);
+  rounds_->FollowSettings();
+  rounds_->BackUpAfterRepairs();
 }
 
 Result<void> Maintenance::StartScrub(std::optional<TopicId> topic) {
