@@ -18,7 +18,10 @@ class Nodes(ConsoleCase):
         browser = self.browser
         with self.cluster.extra_node(f"--rack={MARKUP}") as extra:
             self.create_topic("hosted", 0, assignments=[{"replicas": [extra.id]}])
+            self.cluster.sh("seq 1000 | weir produce hosted && weir consume hosted --rack far")
             self.open("nodes")
+            traffic = browser.row("Cross-rack traffic", {"Topic": "hosted", "Produce": "0 B/s"})
+            self.assertNotIn("0 B/s", (traffic["Fetch"], traffic["Unknown rack"]))
             row = browser.row("Nodes", {"Node": f"Node {extra.id}", "Rack": MARKUP})
             self.assertEqual((row["Status"], row["Replicas"]), ("Active", "1"))
             browser.click(f"Node {extra.id}")

@@ -8,6 +8,7 @@ import { useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
 import { PAGE_SIZE, Pager, Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
+import { CrossRackCard } from "./CrossRackCard";
 import { DiskUsage, NODE_AND_STATUS } from "./nodeStatus";
 import { Operations } from "./Operations";
 import { RebalanceButton } from "./RebalanceButton";
@@ -46,6 +47,7 @@ export function NodeList(): JSX.Element {
           )}
         </Loaded>
       </Card>
+      {query.data?.nodes.some(({ rack }) => rack !== "") && <CrossRackCard />}
       <Operations />
     </Page>
   );
