@@ -62,6 +62,7 @@ Json RestoreAsJson(const RestoreReport& report, const std::string& status) {
   Json out = {{"status", status}};
   out.update(RestoreSummary(report));
   out["warnings"] = ListOf(report.warnings());
+  out["damaged_partitions"] = report.damaged_partition_count();
   out["has_restore_point"] = report.has_restore_point();
   out["rewinds"] = RewindListing(report).ToJson();
   out["topics"] = Json::array();
@@ -176,9 +177,10 @@ int ReportRestored(const Common& common, const RestoreReport& preview,
                    const RestoreReport& restored) {
   // A retry found that the first attempt had succeeded, but its response was lost.
   const RestoreReport& report = restored.already_restored() ? preview : restored;
+  const bool is_damaged = report.damaged_partition_count() > 0;
   if (common.for_programs()) {
     PrintObject(common, RestoreAsJson(report, "restored"));
-    return kOk;
+    return is_damaged ? kFailed : kOk;
   }
   if (report.backed_up_at_ms() != preview.backed_up_at_ms()) {
     std::cout << "\nThe old cluster wrote a newer backup in the meantime, which was used:\n\n";
@@ -187,6 +189,10 @@ int ReportRestored(const Common& common, const RestoreReport& preview,
     std::cout << "\nSome objects of the backup are missing or corrupt. This was restored:\n\n";
     PrintRestore(common, report);
   }
+  if (is_damaged)
+    return Complain(
+        "the cluster is restored, but the bucket lacks objects of the partitions above: see weir "
+        "bucket status");
   std::cout << "\nThe cluster is restored. Check it with 'weir cluster health', and start the "
                "clients.\n";
   return kOk;

@@ -87,6 +87,21 @@ TEST_F(KeptBackups, ReplaceANewestOneThatIsCorrupt) {
   EXPECT_EQ(site.Read("orders"), Numbers(0, 10));
 }
 
+TEST_F(KeptBackups, NameTheOffsetsOfAnObjectThatTheBucketHasLost) {
+  old_->PassLossWindow();
+  LoseOldCluster();
+  Site site(2, bucket_);
+  EXPECT_EQ(site.Restore(/*validate_only=*/true).damaged_partition_count(), 0);
+  bucket_->objects().erase(bucket_->KeysContaining("/data/").at(0));
+  for (const bool validate_only : {true, false}) {
+    const RestoreClusterResponse report = site.Restore(validate_only);
+    EXPECT_EQ(report.damaged_partition_count(), 1);
+    EXPECT_THAT(report.warnings(), testing::Contains(HasSubstr("its offsets 0 to 9")));
+  }
+  const metadata::RemoteLog& log = site.cluster.metadata().remote_logs.begin()->second;
+  EXPECT_THAT(tier::DecodeRoot(log.root)->damaged, Not(IsEmpty()));
+}
+
 TEST_F(KeptBackups, StayWhileNoNewOneCanBeReadBack) {
   old_->Configure({{"weir.remote.backup.retention.ms", "0"}});
   old_->PassLossWindow();

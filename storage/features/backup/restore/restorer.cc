@@ -21,6 +21,7 @@
 #include "storage/features/backup/restore/backup_choice.h"
 #include "storage/features/backup/restore/later_epochs.h"
 #include "storage/features/backup/restore/lost_history.h"
+#include "storage/features/backup/restore/missing_objects.h"
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/backup/restore/restored_mirrors.h"
@@ -51,6 +52,16 @@ std::unexpected<Refusal> NoBucket() {
 std::unexpected<Refusal> Interrupted(const std::string& why) {
   return Refuse(ErrorCode::kUnknownServerError,
                 "the restore is incomplete: " + why + "; run it again to complete it");
+}
+
+host::Task<Result<void>> CheckObjects(host::Host host, Backup& backup,
+                                      admin::v1::RestoreClusterResponse& out) {
+  const auto missing = co_await FindMissingOffsets(host, backup);
+  if (!missing) co_return std::unexpected(missing.error());
+  for (const std::string& warning : WarningsOf(*missing, backup)) out.add_warnings(warning);
+  out.set_damaged_partition_count(static_cast<int32_t>(missing->size()));
+  MarkDamaged(*missing, backup);
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -91,7 +102,11 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
         co_await RestoreSchemas(scope_, *with_.core->schema_archive, backup->content,
                                 claim->restore_count, /*is_dry_run=*/true);
     if (!rehearsed) co_return std::unexpected(rehearsed.error());
-    if (request.validate_only()) co_return preview;
+    if (request.validate_only()) {
+      const auto checked = co_await CheckObjects(scope_.host(), backup->content, *preview);
+      if (!checked) co_return NotAttempted(checked.error().message);
+      co_return preview;
+    }
   }
   // From here on no topic can be created, no schema registered, and no consumer can start.
   if (auto begun = co_await controller_.Claim(*claim); !begun)
@@ -145,8 +160,10 @@ host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim, Requ
         ", which was also restored from it: use that cluster, or restore into another new one");
   }
   if (!backup) co_return Interrupted(backup.error().message);
-  const Answer<Response> response = Prepare(request, *backup);
+  Answer<Response> response = Prepare(request, *backup);
   if (!response) co_return Interrupted(response.error().message);
+  const auto checked = co_await CheckObjects(scope_.host(), backup->content, *response);
+  if (!checked) co_return Interrupted(checked.error().message);
   LOG(INFO) << "restoring cluster " << backup->content.image.cluster_id << " from "
             << with_.host.objects->location();
   Answer<void> step = co_await RestoreMetadataAndSchemas(claim, backup->content);

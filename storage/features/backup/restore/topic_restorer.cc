@@ -15,6 +15,7 @@
 #include "common/metadata/topic_name.h"
 #include "storage/broker/catalog.h"
 #include "storage/features/backup/restore/backup_choice.h"
+#include "storage/features/backup/restore/missing_objects.h"
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/backup/restore/tail_adoption.h"
@@ -121,7 +122,13 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
     response.add_warnings(Concat("Route ", name, " copies all restored records again. To prevent ",
                                  "that, delete it first, and create it again afterwards."));
   }
-  if (request.validate_only()) co_return response;
+  if (request.validate_only()) {
+    const auto missing = co_await FindMissingOffsets(scope_.host(), source->backup, source->topic);
+    if (!missing) co_return NotBegun(missing.error());
+    for (const std::string& warning : WarningsOf(*missing, source->backup))
+      response.add_warnings(warning);
+    co_return response;
+  }
   const auto marker = co_await ChooseMarker({.copy = TopicId(with_.host.random.NextUuid()),
                                              .source = source->topic,
                                              .backup = source->name,
