@@ -237,7 +237,7 @@ class Processes(unittest.TestCase):
 
     def test_the_manual_has_every_metric(self) -> None:
         registry = "--schema_registry_listen=127.0.0.1:0"
-        node = self.start_cluster(registry, *self.enterContext(Store()).flags())
+        node = self.start_cluster(registry, "--rack=a", *self.enterContext(Store()).flags())
         offload_and_replay(self.stage, "archive")
         eventually(lambda: self.assertIn("weir_remote_backup_age_seconds", series_of(self.node)))
         self.stage.weir("topic", "create", "orders")
@@ -245,6 +245,7 @@ class Processes(unittest.TestCase):
         self.stage.run(
             "kcat", "-b", self.kafka, "-eG", "g", "-Xauto.offset.reset=earliest", "orders"
         )
+        self.stage.run("kcat", "-b", self.kafka, "-Xclient.rack=b", "-Cet", "orders")
         self.stage.weir("topic", "create", "copies")
         self.stage.weir("route", "create", "all", "--source", "orders", "--rule", "copies={}")
         eventually(lambda: self.assertIn("weir_route_lag_records", get(self.node, "/metrics")[1]))
