@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the operator does with `weir`. An action that destroys records notes what it announced."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import datetime
 from functools import partial
 
 from tests.blackbox.combined.applications import EVENTS, QUEUE, replay
-from tests.blackbox.combined.deployment import LOSS_WINDOW_S, Deployment
+from tests.blackbox.combined.deployment import Deployment
 from tests.blackbox.combined.history import now
 from tests.blackbox.combined.processes import CONTROLLER, IDS, NODES
 from tests.stage.stage import eventually
@@ -113,7 +113,7 @@ def purge(run: Deployment) -> None:
 def destroy_and_restore(run: Deployment) -> None:
     def is_backed_up() -> None:
         backed_up_at = run.weir("bucket", "status")["last_backup"]
-        assert _milliseconds(backed_up_at) > run.installed_at + LOSS_WINDOW_S * 1000
+        assert _milliseconds(backed_up_at) > run.installed_at + run.loss_window_s * 1000
 
     eventually(is_backed_up)
     # The newest backup is then from a moment at which they were at work.
@@ -144,8 +144,8 @@ def destroy_and_restore(run: Deployment) -> None:
     run.start_applications()
 
 
-def kill(run: Deployment) -> None:
-    victim = run.random.choice((CONTROLLER, *NODES))
+def kill(run: Deployment, among: Sequence[str] = (CONTROLLER, *NODES)) -> None:
+    victim = run.random.choice(among)
     run.processes.kill(victim)
     run.run_for(0, 3)
     run.processes.start_process(victim)

@@ -34,13 +34,17 @@ class Deployment:
         self.features = workload.features
         self.weir = workload.processes.ask
         self.installed_at = 0
+        self.loss_window_s = LOSS_WINDOW_S
         self._topic_numbers: dict[str, int] = {}
         self._workers: list[Worker] = []
 
     def install(self) -> None:
         self.processes.boot()
+        self.deploy()
+
+    def deploy(self) -> None:
         self.weir(
-            *("config", "set", f"weir.remote.loss.window.ms={LOSS_WINDOW_S * 1000}"),
+            *("config", "set", f"weir.remote.loss.window.ms={self.loss_window_s * 1000}"),
             *("offsets.topic.num.partitions=2", "transaction.state.log.num.partitions=2"),
             "group.share.min.record.lock.duration.ms=1000",
         )
