@@ -131,7 +131,8 @@ def destroy_and_restore(run: Deployment) -> None:
     tiered = [
         (
             run.workload.partitions[topic["topic"]][each["partition"]],
-            each["end_offset"],
+            # The log ends with a new marker for each transaction that was open.
+            each["end_offset"] - each["aborted_transactions"],
             _milliseconds(each["complete_until"]),
             preview["has_restore_point"] and each["missing_offsets"] == 0,
             f"Topic {topic['topic']} is not in the bucket" in str(preview["warnings"]),
