@@ -18,7 +18,7 @@ QuotaChange ChangeOf(const security::QuotaEntity& entity, const security::QuotaV
     change.values.erase(type);
   }
   for (const auto& [type, value] : wanted) {
-    if (change.values.emplace(type, value).second)
+    if (change.values.emplace(type, value).first->second == value)
       change.copied_after.push_back(QuotaFingerprintOf(entity, type, value));
   }
   return change;
@@ -36,7 +36,7 @@ QuotaPlan PlanQuotas(Quotas source, const metadata::Mirror& mirror, const securi
     const security::QuotaValues stored = found != nullptr ? *found : security::QuotaValues();
     QuotaChange change = ChangeOf(entity, stored, wanted, mirror);
     plan.copied.insert(change.copied_before.begin(), change.copied_before.end());
-    if (change.values != stored) plan.changes.push_back(std::move(change));
+    if (change.copied_after != change.copied_before) plan.changes.push_back(std::move(change));
   }
   return plan;
 }

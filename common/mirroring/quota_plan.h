@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a cluster's quotas follow a source's. A mirror changes and removes only the values that it
-// has set itself, so a value that an operator sets here takes precedence. Pure.
+// How a cluster's quotas follow a source's. A value that both have is the mirror's, which changes
+// and removes only those. Another value that an operator sets here takes precedence. Pure.
 #pragma once
 
 #include <cstdint>

@@ -86,7 +86,7 @@ std::vector<AclChange> AclChangesFor(const security::State& state, const AclsByF
 // The source removes nothing from a promoted topic. A pattern is first replaced by its name.
 std::vector<AclChange> SparingPromoted(const MirrorDraft& draft,
                                        const std::vector<AclChange>& changes) {
-  const std::set<std::string> promoted = draft.PromotedTopics();
+  const std::set<std::string> promoted = draft.PromotedTopicsOf(draft.mirror().name);
   std::vector<AclChange> spared;
   std::set<Acl> named;
   for (const AclChange& change : changes) {

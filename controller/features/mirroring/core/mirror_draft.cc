@@ -39,10 +39,10 @@ void MirrorDraft::SetMirror(const metadata::Mirror& mirror) {
   CHECK(Merge(std::move(step))) << "the limits keep a mirror within one entry";
 }
 
-std::set<std::string> MirrorDraft::PromotedTopics() const {
+std::set<std::string> MirrorDraft::PromotedTopicsOf(const std::string& mirror) const {
   std::set<std::string> promoted;
   for (const auto& [id, topic] : image_.mirrored_topics) {
-    if (topic.mirror == name_ && topic.phase >= metadata::MirrorPhase::kSealing)
+    if (topic.mirror == mirror && topic.phase >= metadata::MirrorPhase::kSealing)
       promoted.insert(image_.topics.Find(id)->name);
   }
   return promoted;

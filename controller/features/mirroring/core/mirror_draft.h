@@ -30,8 +30,8 @@ class MirrorDraft {
   bool has_ended() const;
   // Null unless the topic belongs to this mirror.
   const metadata::MirroredTopic* OwnTopic(const TopicId& id) const;
-  // The names of its own topics that no longer follow the source.
-  std::set<std::string> PromotedTopics() const;
+  // The names of a mirror's topics that no longer follow the source.
+  std::set<std::string> PromotedTopicsOf(const std::string& mirror) const;
 
   // Runs `Answer<void> step(Draft&)`, unless the entry is full. A step that is refused leaves
   // nothing behind. One that does not fit any more makes the entry full.

@@ -22,6 +22,9 @@ namespace {
 
 using Members = std::set<std::string>;
 
+// A fingerprint in the mirror's record, and the tag and length of a role's record.
+constexpr size_t kMemberOverheadBytes = 16;
+
 // The empty member stands for the role itself, so a role that does not exist has none.
 Members MembersOf(const security::Role* role) {
   if (role == nullptr) return {};
@@ -37,7 +40,8 @@ class RoleEditor {
       : draft_(draft),
         step_(step),
         mirror_(draft.mirror()),
-        mirror_bytes_(metadata::ToRecord(mirror_).ByteSizeLong()) {
+        reserved_bytes_(metadata::ToRecord(mirror_).ByteSizeLong() +
+                        (kMirrorMembersMax * kMemberOverheadBytes)) {
     if (mirror_.copied_members.empty()) return;
     // Members that somebody has removed here are forgotten.
     for (const auto& [name, role] : step.image().security.roles) {
@@ -56,36 +60,32 @@ class RoleEditor {
   // `wanted`, and the members that were added in this cluster.
   Members Merged(const std::string& role, Members wanted) const {
     for (const std::string& member : Stored(role)) {
-      if (!copied_.contains(mirror::MemberFingerprintOf(role, member))) wanted.insert({"", member});
+      if (!IsCopied(role, member)) wanted.insert({"", member});
     }
     return wanted;
   }
 
-  void Store(const std::string& role, Members members) {
-    const Members stored = Stored(role);
-    if (!FitsLimits(stored, members)) {
+  bool WouldChangeMembers(const std::string& role, const Members& wanted) const {
+    Members stored = Stored(role);
+    stored.emplace();
+    return Merged(role, wanted) != stored;
+  }
+
+  // Members that both clusters have become the mirror's, or a standby would stop following after a
+  // failback.
+  void Follow(const std::string& role, Members wanted) {
+    if (!FitsLimits(role, wanted)) {
       draft_.Omit("", Concat("new members of role ", security::Quoted(role),
                              " are not copied, because a role can have at most ", kRoleMembersMax,
                              ", a mirror ", kMirrorMembersMax, ", and a cluster ", kClusterRolesMax,
                              " roles"));
-      std::erase_if(members, [&](const std::string& each) { return !stored.contains(each); });
+      std::erase_if(wanted, [&](const std::string& each) { return !IsCopied(role, each); });
     }
-    if (members == stored) return;
-    const metadata::v1::Record record =
-        members.empty()
-            ? metadata::ToRemoveRoleRecord(role)
-            : metadata::ToRecord(role, security::Role{{std::next(members.begin()), members.end()}});
-    const size_t bytes = record.ByteSizeLong() + (members.size() * sizeof(uint64_t));
-    if (!step_.empty() && !step_.HasRoomFor(mirror_bytes_ + bytes)) return draft_.MarkFull();
-    // The factor leaves space for the record's tag and length.
-    mirror_bytes_ += 2 * members.size() * sizeof(uint64_t);
-    step_.Add(record);
-    for (const std::string& member : stored) {
-      if (!members.contains(member)) copied_.erase(mirror::MemberFingerprintOf(role, member));
-    }
-    for (const std::string& member : members) {
-      if (!stored.contains(member)) copied_.insert(mirror::MemberFingerprintOf(role, member));
-    }
+    const Members stored = Stored(role);
+    const Members members = Merged(role, wanted);
+    if (members != stored && !Store(role, members)) return draft_.MarkFull();
+    for (const std::string& each : stored) copied_.erase(mirror::MemberFingerprintOf(role, each));
+    for (const std::string& each : wanted) copied_.insert(mirror::MemberFingerprintOf(role, each));
   }
 
   void Finish() {
@@ -95,17 +95,35 @@ class RoleEditor {
   }
 
  private:
-  bool FitsLimits(const Members& stored, const Members& members) const {
-    if (members.size() <= stored.size()) return true;
-    return members.size() - 1 <= kRoleMembersMax &&
-           copied_.size() + members.size() - stored.size() <= kMirrorMembersMax &&
-           (!stored.empty() || step_.image().security.roles.size() < kClusterRolesMax);
+  bool IsCopied(const std::string& role, const std::string& member) const {
+    return copied_.contains(mirror::MemberFingerprintOf(role, member));
+  }
+
+  bool FitsLimits(const std::string& role, const Members& wanted) const {
+    const auto added = static_cast<size_t>(
+        std::ranges::count_if(wanted, [&](const auto& each) { return !IsCopied(role, each); }));
+    if (added == 0) return true;
+    const auto& roles = step_.image().security.roles;
+    return Merged(role, wanted).size() - 1 <= kRoleMembersMax &&
+           copied_.size() + added <= kMirrorMembersMax &&
+           (roles.Contains(role) || roles.size() < kClusterRolesMax);
+  }
+
+  // False if the entry is full.
+  bool Store(const std::string& role, const Members& members) {
+    const metadata::v1::Record record =
+        members.empty()
+            ? metadata::ToRemoveRoleRecord(role)
+            : metadata::ToRecord(role, security::Role{{std::next(members.begin()), members.end()}});
+    if (!step_.empty() && !step_.HasRoomFor(reserved_bytes_ + record.ByteSizeLong())) return false;
+    step_.Add(record);
+    return true;
   }
 
   MirrorDraft& draft_;
   Draft& step_;
   metadata::Mirror mirror_;
-  size_t mirror_bytes_;
+  const size_t reserved_bytes_;
   std::set<uint64_t> copied_;
 };
 
@@ -119,20 +137,31 @@ Answer<void> EditRoles(MirrorDraft& draft, Edit edit) {
   });
 }
 
+bool HasSameSource(const MirrorDraft& draft, const metadata::Mirror& other) {
+  return other.name == draft.mirror().name ||
+         (!other.source_cluster_id.empty() &&
+          other.source_cluster_id == draft.mirror().source_cluster_id);
+}
+
 bool IsCopiedFromSameSource(const MirrorDraft& draft, uint64_t fingerprint) {
   return std::ranges::any_of(draft.image().mirrors, [&](const auto& each) {
-    const auto& [name, mirror] = each;
-    const bool is_sibling = !mirror.is_finished && !mirror.source_cluster_id.empty() &&
-                            mirror.source_cluster_id == draft.mirror().source_cluster_id;
-    return (is_sibling || name == draft.mirror().name) &&
-           std::ranges::binary_search(mirror.copied_acls, fingerprint);
+    return HasSameSource(draft, each.second) &&
+           std::ranges::binary_search(each.second.copied_acls, fingerprint);
   });
+}
+
+std::set<std::string> PromotedTopicsOfSameSource(const MirrorDraft& draft) {
+  std::set<std::string> promoted;
+  for (const auto& [name, mirror] : draft.image().mirrors) {
+    if (HasSameSource(draft, mirror)) promoted.merge(draft.PromotedTopicsOf(name));
+  }
+  return promoted;
 }
 
 // By role, one ACL through which its members have rights that are not the source's to give.
 std::map<std::string, security::Acl> LocalAclsOfRoles(const MirrorDraft& draft,
                                                       const AclsByFingerprint& wanted) {
-  const std::set<std::string> promoted = draft.PromotedTopics();
+  const std::set<std::string> promoted = PromotedTopicsOfSameSource(draft);
   std::map<std::string, security::Acl> local;
   for (const auto& [acl, stored] : draft.image().security.acls) {
     const std::optional<std::string> role = mirror::RoleOf(acl);
@@ -170,10 +199,10 @@ Answer<void> FollowRoles(MirrorDraft& draft, const MirrorRequest::Acls& source,
         draft.Omit("", Concat(omitted, ": ", members.error().message));
         continue;
       }
-      const Members merged = editor.Merged(role.name(), *members);
+
       if (!local_acls.contains(role.name())) {
-        editor.Store(role.name(), merged);
-      } else if (merged != editor.Stored(role.name())) {
+        editor.Follow(role.name(), *members);
+      } else if (editor.WouldChangeMembers(role.name(), *members)) {
         draft.Omit("", Concat(omitted, ", because the source does not control its ACL ",
                               TextOf(local_acls.at(role.name())),
                               ": set its members here with weir role"));
@@ -191,7 +220,7 @@ Answer<void> RemoveUnusedRoles(MirrorDraft& draft, const MirrorRequest::Acls& so
   }
   return EditRoles(draft, [&](RoleEditor& editor) {
     for (const auto& [name, role] : draft.image().security.roles) {
-      if (!used.contains(name)) editor.Store(name, editor.Merged(name, {}));
+      if (!used.contains(name)) editor.Follow(name, {});
     }
   });
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes the roles that a mirror's ACLs name follow the source's. The mirror removes only the
-// members and roles that it has added. Pure.
+// members and roles that the source has had. Pure.
 #pragma once
 
 #include <cstdint>

@@ -32,8 +32,8 @@ class MirroredSecurity : public MirrorsFixture {
   }
 
   // The source lets each of them read orders.
-  void SyncRoles(const std::map<std::string, Members>& roles) {
-    Request request = RequestFor();
+  void SyncRoles(const std::map<std::string, Members>& roles, const std::string& by = "old") {
+    Request request = RequestFor(by);
     auto& sync = *request.mutable_sync_acls();
     for (const auto& [name, members] : roles) {
       *sync.add_acls() = metadata::ToRecord(AclOfRole("orders", name)).security().acl();
@@ -86,12 +86,12 @@ TEST_F(MirroredSecurity, ARoleComesAndGoesInOneEntryWithItsAcl) {
   EXPECT_THAT(mirror().copied_members, IsEmpty());
 }
 
-TEST_F(MirroredSecurity, MembersThatWereAddedHereStay) {
+TEST_F(MirroredSecurity, OnlyMembersThatTheSourceNeverHadStay) {
   SetReaders({"User:both", "User:local"});
   SyncReaders({"User:both", "User:copied"});
   EXPECT_THAT(Readers(), ElementsAre("User:both", "User:copied", "User:local"));
   SyncRoles({});
-  EXPECT_THAT(Readers(), ElementsAre("User:both", "User:local"));
+  EXPECT_THAT(Readers(), ElementsAre("User:local"));
 }
 
 TEST_F(MirroredSecurity, NobodyGainsALocalAclThroughARole) {
@@ -113,6 +113,15 @@ TEST_F(MirroredSecurity, TheReadersOfAPromotedTopicStay) {
   EXPECT_THAT(Readers(), ElementsAre("User:a"));
 }
 
+TEST_F(MirroredSecurity, TheReadersOfAnotherMirrorsPromotedTopicStay) {
+  ASSERT_EQ(Sync({Source("orders", {0}), Source("other", {0}, {}, 2)}), "OK");
+  SyncReaders({"User:a"});
+  Promote("orders");
+  ASSERT_EQ(CreateMirror("second"), "OK");
+  SyncRoles({{"readers", {"User:b"}}}, "second");
+  EXPECT_THAT(Readers(), ElementsAre("User:a"));
+}
+
 TEST_F(MirroredSecurity, LargeRolesTakeSeveralEntriesAndEndAtTheLimit) {
   std::map<std::string, Members> roles;
   for (size_t i = 0; i < kMirrorMembersMax; ++i)
@@ -125,6 +134,7 @@ TEST_F(MirroredSecurity, LargeRolesTakeSeveralEntriesAndEndAtTheLimit) {
 }
 
 TEST_F(MirroredSecurity, QuotasFollowTheSource) {
+  cluster_.Write(metadata::ToRecord(QuotaUser("ann"), {{QuotaType::kProduce, 1}}));
   SyncQuotas(AnnsRates(1, 2));
   SyncQuotas(AnnsRates(3, 2));
   EXPECT_EQ(StoredQuotas(), AnnsRates(3, 2));

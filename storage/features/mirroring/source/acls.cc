@@ -57,13 +57,15 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
     if (was_mirrored && !image.IsMirrored(id) && CopiesTopic(link.spec, name))
       promoted.insert(name);
   }
+  const metadata::Mirror* mirror = image.mirrors.Find(link.name);
+  const auto members = mirror != nullptr ? mirror->copied_members : std::vector<uint64_t>();
   auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
-                 copied, promoted, here = image.security] {
+                 copied, promoted, here = image.security, members] {
     SourceAcls acls = WithoutPromoted(FilterAcls(all, spec, topics, here), copied, promoted, here);
     for (const security::Acl& acl : all.copied) {
       if (here.acls.Contains(acl)) acls.shared.push_back(acl);
     }
-    return WithNamedRoles(std::move(acls));
+    return WithNamedRoles(std::move(acls), members, here);
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }

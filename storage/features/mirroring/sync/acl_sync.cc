@@ -30,7 +30,7 @@ Problem OmittedAclsProblem(const std::string& mirror, const std::vector<std::str
   const std::string others =
       reasons.size() > 1 ? " (and " + std::to_string(reasons.size() - 1) + " more)" : "";
   return {Causes::CAUSE_NOT_COPIED, reasons.front() + others,
-          "change it at the source, or " + HowToStopAcls(mirror)};
+          "correct that, or " + HowToStopAcls(mirror)};
 }
 
 bool HasMembers(const security::State& here, const std::string& name, const security::Role& role) {
@@ -97,8 +97,8 @@ AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
 bool AclSync::IsStored(const Wanted& wanted) const {
   const metadata::Mirror* mirror = scope_.link().mirror();
   const security::State& here = scope_.image().security;
-  const bool owns_none =
-      mirror != nullptr && mirror->copied_acls.empty() && mirror->copied_members.empty();
+  const bool owns_none = mirror != nullptr && mirror->copied_acls.empty() &&
+                         mirror->copied_members.empty() && wanted.roles.empty();
   const auto has_acl = [&](const auto& acl) { return here.acls.Contains(acl); };
   const auto has_role = [&](const auto& role) { return HasMembers(here, role.first, role.second); };
   return (owns_none || sent_ == wanted) && std::ranges::all_of(wanted.acls, has_acl) &&

@@ -7,7 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "common/base/planted_bug.h"
+#include "common/metadata/cluster_config.h"
+#include "common/metadata/features.h"
 #include "common/metadata/group_config_table.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
@@ -64,6 +67,20 @@ std::optional<Shortfall> CompareOffset(const LocalOffset* here, const SourceOffs
   return Shortfall{true, both +
                              "; stop any consumers at the source, and see weir mirror describe or "
                              "use weir group seek"};
+}
+
+std::set<std::string> RolesOfPromotedTopics(const metadata::Image& image) {
+  std::set<std::string> promoted;
+  for (const auto& [id, topic] : image.mirrored_topics) {
+    if (topic.phase >= metadata::MirrorPhase::kSealing)
+      promoted.insert(image.topics.Find(id)->name);
+  }
+  std::set<std::string> roles;
+  for (const auto& [acl, stored] : image.security.acls) {
+    const auto role = RoleOf(acl);
+    if (role && !AclsByName(acl, promoted).empty()) roles.insert(*role);
+  }
+  return roles;
 }
 
 }  // namespace
@@ -196,21 +213,25 @@ void Accountant::AddRoles(const SourceAcls& acls) const {
     }
     return;
   }
+  const auto allowed = metadata::RequireLevel(image, metadata::kRacksLevel, "copied roles");
+  const std::string step =
+      allowed ? "see weir mirror describe " + mirror.name : allowed.error().message;
+  const std::set<std::string> of_promoted = RolesOfPromotedTopics(image);
   for (const auto& [name, role] : *acls.roles) {
     const security::Role* stored = image.security.roles.Find(name);
     const security::Role here = stored != nullptr ? *stored : security::Role();
     for (const std::string& member : role.members) {
       if (std::ranges::binary_search(here.members, member)) continue;
-      account.Missing("role", name,
-                      member + " is not a member here; see weir mirror describe " + mirror.name +
-                          ", or use weir role add");
+      account.Missing("role", name, Concat(member, " is not a member here; ", step));
     }
     for (const std::string& member : here.members) {
       if (std::ranges::binary_search(role.members, member)) continue;
+      // The source may have dropped it because its application has moved here.
       const bool is_revoked =
+          !of_promoted.contains(name) &&
           std::ranges::binary_search(mirror.copied_members, MemberFingerprintOf(name, member));
       account.Add(is_revoked, "role", name,
-                  member + " is a member only here; remove it if the source has revoked it");
+                  member + " is a member only here; remove it unless it needs the role here");
     }
   }
 }
@@ -221,6 +242,8 @@ void Accountant::AddQuotas(const Answer<SourceQuotas>& quotas) const {
   if (!quotas->is_listed) return;
   auto planned = image.security.quotas;
   for (const QuotaChange& change : PlanQuotas(quotas->copied, mirror, image.security).changes) {
+    const security::QuotaValues* stored = planned.Find(change.entity);
+    if (stored != nullptr && *stored == change.values) continue;
     account.Missing("quota", TextOf(change.entity),
                     "its last change is not copied; see weir mirror describe " + mirror.name);
     planned.Set(change.entity, change.values);

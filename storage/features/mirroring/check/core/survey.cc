@@ -70,6 +70,7 @@ class Assessment {
     AssessTombstones();
     AssessGroups();
     AssessAcls();
+    AssessRoles();
     AssessUsers();
     AssessQuotas();
     AssessSchemas();
@@ -331,6 +332,19 @@ class Assessment {
     }
     for (const std::string& reason : acls->refused) {
       findings_.Add({kAdvice, "acls", "some ACLs are not copied"}, reason);
+    }
+  }
+
+  void AssessRoles() {
+    if (!survey_.acls || !survey_.acls->roles) return;
+    for (const auto& [name, role] : *survey_.acls->roles) {
+      const security::Role* here = image_.security.roles.Find(name);
+      if (here == nullptr || *here == role) continue;
+      findings_.Add(
+          {kAdvice, "acls", "these roles have other members here, who would get the copied rights",
+           "rename them if they mean something else; one with ACLs of its own here does not follow "
+           "the source"},
+          name);
     }
   }
 

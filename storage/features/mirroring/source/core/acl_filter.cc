@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/mirroring/acls.h"
+#include "common/mirroring/fingerprints.h"
 #include "storage/features/mirroring/core/filters.h"
 
 namespace weir::mirror {
@@ -161,11 +162,17 @@ SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copie
   return source;
 }
 
-SourceAcls WithNamedRoles(SourceAcls source) {
+SourceAcls WithNamedRoles(SourceAcls source, const std::vector<uint64_t>& copied_members,
+                          const security::State& here) {
   if (!source.roles) return source;
   std::map<std::string, security::Role> named;
   for (const Acl& acl : source.copied) {
     if (const auto role = RoleOf(acl)) named.try_emplace(*role, (*source.roles)[*role]);
+  }
+  for (const auto& [acl, stored] : here.acls) {
+    const auto role = RoleOf(acl);
+    if (role && std::ranges::binary_search(copied_members, MemberFingerprintOf(*role, "")))
+      named.try_emplace(*role, (*source.roles)[*role]);
   }
   source.roles = std::move(named);
   return source;
