@@ -178,6 +178,8 @@ class ClusterReader {
     for (const admin::Role& role : all->roles()) {
       Object& object = Add(Kind::kRole, ShortName(role.name()));
       for (const std::string& member : role.members()) object.entries[member].shown = member;
+      for (const std::string& member : role.mirrored_members())
+        state_.mirrored_entries.emplace(object.id, member);
     }
   }
 
@@ -206,6 +208,7 @@ class ClusterReader {
     if (!Has(Kind::kQuota, all)) co_return;
     for (const admin::Quota& quota : all->quotas()) {
       const Id id{Kind::kQuota, WordOf(quota.entity())};
+      for (const std::string& key : quota.mirrored_keys()) state_.mirrored_entries.emplace(id, key);
       for (const admin::QuotaValue& limit : quota.values()) {
         if (CanExpress(quota.entity(), limit)) {
           Add(id.kind, id.name).entries[limit.key()].shown = AmountOf(limit);

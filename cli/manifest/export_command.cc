@@ -13,6 +13,13 @@ namespace weir::cli {
 namespace manifest {
 namespace {
 
+bool HasOwnAcls(const ClusterState& state, const Id& id) {
+  const Object* acls = state.Find(id);
+  return acls != nullptr && !std::ranges::all_of(acls->acls, [&](const auto& each) {
+           return state.mirrored_acls.contains(each.second);
+         });
+}
+
 Objects Exported(const ClusterState& state, const std::vector<Selector>& selectors) {
   Objects objects;
   for (const auto& [id, live] : state.objects) {
@@ -25,6 +32,13 @@ Objects Exported(const ClusterState& state, const std::vector<Selector>& selecto
     std::erase_if(object.acls,
                   [&](const auto& each) { return state.mirrored_acls.contains(each.second); });
     if (id.kind == Kind::kAcl && object.acls.empty()) continue;
+    const auto is_copied = [&](const auto& entry) {
+      // An exported DENY of a role would apply to nobody without its members.
+      const Id acls{Kind::kAcl, "Role:" + id.name};
+      return state.mirrored_entries.contains({id, entry.first}) &&
+             (id.kind != Kind::kRole || !HasOwnAcls(state, acls));
+    };
+    if (std::erase_if(object.entries, is_copied) > 0 && object.entries.empty()) continue;
     if (id.kind == Kind::kTopic && state.topics.at(id.name).least_replica_count !=
                                        state.topics.at(id.name).most_replica_count) {
       std::cerr << "weir: warning: the partitions of " << id.name
@@ -62,6 +76,9 @@ host::Task<int> Export(Cluster& cluster, std::vector<Selector> requested) {
   }
   const std::vector<std::string> gaps = GapsIn(*state, query.selected);
   for (const std::string& gap : gaps) std::cerr << "weir: warning: " << gap << '\n';
+  if (!state->mirrored_entries.empty())
+    std::cerr << "weir: warning: role members and quotas that follow a mirror may be left out "
+                 "until it is deleted\n";
   std::cout << Rendered(objects, gaps);
   co_return kOk;
 }

@@ -193,6 +193,7 @@ class SecureManifests(ManifestCase):
               source-password-env: SOURCE_PASSWORD
               topics: copied
               no-acls: true
+              no-quotas: true
               sync-interval: 500ms
             - {{kind: topic, name: copied-out}}
             - {{kind: route, name: on, source: copied, rules: {{target: copied-out, pattern: {{}}}}}}

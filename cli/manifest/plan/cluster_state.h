@@ -56,6 +56,8 @@ struct ClusterState {
   Caller caller;
   std::string cluster_id;
   std::set<security::Acl> mirrored_acls;
+  // The members of roles and the keys of quotas that follow a mirror's source.
+  std::set<std::pair<Id, std::string>> mirrored_entries;
 
   // Kinds of which the caller may not see every object.
   std::set<Kind> partial_kinds;

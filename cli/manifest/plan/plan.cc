@@ -137,8 +137,10 @@ Differences Planner::DiffEntries(const Object& object, const Object* live) {
   std::vector<std::string> unlisted;
   for (Difference& each : DiffValues(live != nullptr ? live->entries : Values(), object.entries)) {
     if (each.after.is_null() && has_settings && IsSetByWeir(id.kind, each.key)) continue;
-    const bool is_mirrored = each.after.is_null() && id.kind == Kind::kAcl && live != nullptr &&
-                             state.mirrored_acls.contains(live->acls.at(each.key));
+    const bool is_mirrored =
+        each.after.is_null() && live != nullptr &&
+        (id.kind == Kind::kAcl ? state.mirrored_acls.contains(live->acls.at(each.key))
+                               : state.mirrored_entries.contains({id, each.key}));
     if (is_mirrored && !PrunesByName(id)) continue;
     if (each.after.is_null() && !prunes) {
       unlisted.push_back(Legible(each.key));

@@ -368,6 +368,17 @@ TEST_F(Planning, SparesTheRolesAndDenialsThatMirroredAclsRelyOn) {
   EXPECT_EQ(Methods(), "");
 }
 
+TEST_F(Planning, PrunesMirroredMembersAndQuotasOnlyByName) {
+  Has("{kind: role, name: team, members: [u, v]}, {kind: quota, name: 'user:v', limits: "
+      "{producer_byte_rate: 9}}");
+  state_.mirrored_entries = {{{Kind::kRole, "team"}, "User:v"},
+                             {{Kind::kQuota, "user:v"}, "producer_byte_rate"}};
+  const std::string files = "{kind: role, name: team, members: [u]}, {kind: quota, name: 'user:w'}";
+  EXPECT_EQ(Apply(files, {"role", "quota"}), "");
+  EXPECT_SAYS(Apply(files, {"role:team"}), "- member: User:v");
+  EXPECT_SAYS(Apply(files, {"quota:user:v"}), "producer_byte_rate");
+}
+
 TEST_F(Planning, ResetsTheSettingsOfACopyOnlyByName) {
   Has("{kind: topic, name: a, config: {retention.ms: 30d}}");
   state_.topics.at("a").origin_mirror = "m";

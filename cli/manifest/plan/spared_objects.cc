@@ -130,6 +130,9 @@ std::string WhySpared(const Planner& planner, const Id& id) {
   if (id.kind == Kind::kRole) {
     const Id acls{Kind::kAcl, std::string(security::kRolePrefix) + id.name};
     if (RunsARoute(planner, acls.name)) return "a route runs with its rights";
+    const auto copied = planner.state.mirrored_entries.lower_bound({id, ""});
+    if (copied != planner.state.mirrored_entries.end() && copied->first == id)
+      return "a mirror has copied its members";
     const bool stay = planner.state.objects.contains(acls) &&
                       (AnyMatches(planner.options.keep, acls) ||
                        HasMirroredAcl(planner, *planner.state.Find(acls)) ||

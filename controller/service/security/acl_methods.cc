@@ -11,6 +11,7 @@
 #include "common/security/admin/names.h"
 #include "common/security/authorizer.h"
 #include "controller/service/security/methods.h"
+#include "controller/service/security/mirrored.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
 
@@ -60,14 +61,6 @@ v1::DeleteAclsResponse RemovedAcls(const decide::Outcome& outcome) {
   return response;
 }
 
-bool IsMirrored(const metadata::Image& image, const security::Acl& acl) {
-  if (image.mirrors.empty()) return false;
-  const uint64_t fingerprint = mirror::AclFingerprintOf(acl);
-  return std::ranges::any_of(image.mirrors, [&](const auto& entry) {
-    return std::ranges::binary_search(entry.second.copied_acls, fingerprint);
-  });
-}
-
 Answer<v1::ListAclsResponse> ListAcls(const AccessControl& access, const metadata::Image& image,
                                       const v1::ListAclsRequest& request) {
   if (!access.is_enabled()) return RefuseWithoutAuthorization();
@@ -79,7 +72,9 @@ Answer<v1::ListAclsResponse> ListAcls(const AccessControl& access, const metadat
         if (!filter->Matches(acl)) return 0;
         v1::Acl& out = *response.add_acls();
         out = security::ToMessage(acl);
-        if (!IsMirrored(image, acl)) return out.ByteSizeLong();
+        if (!IsMirrored(image, &metadata::Mirror::copied_acls,
+                        [&] { return mirror::AclFingerprintOf(acl); }))
+          return out.ByteSizeLong();
         *response.add_mirrored_acls() = out;
         return 2 * out.ByteSizeLong();
       });

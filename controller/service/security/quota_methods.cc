@@ -2,9 +2,11 @@
 #include <string>
 #include <utility>
 
+#include <functional>
 #include "common/security/admin/messages.h"
 #include "common/security/admin/quota_keys.h"
 #include "controller/service/security/methods.h"
+#include "controller/service/security/mirrored.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
 
@@ -38,21 +40,25 @@ Answer<decide::Command> UpdateQuotaCommand(const v1::UpdateQuotaRequest& request
   return SecurityCommand(std::move(change), request.request_id());
 }
 
-size_t AddListedQuota(v1::ListQuotasResponse& response, const security::QuotaEntity& entity,
-                      const security::QuotaValues& values) {
+size_t AddListedQuota(const metadata::Image& image, v1::ListQuotasResponse& response,
+                      const security::QuotaEntity& entity, const security::QuotaValues& values) {
   v1::Quota& out = *response.add_quotas();
   *out.mutable_entity() = security::ToMessage(entity);
   for (const auto& [type, value] : values) {
     v1::QuotaValue& added = *out.add_values();
     added.set_key(std::string(NameOf(type)));
     added.set_value(value);
+    const auto fingerprint = [&] { return mirror::QuotaFingerprintOf(entity, type, value); };
+    if (IsMirrored(image, &metadata::Mirror::copied_quotas, fingerprint))
+      out.add_mirrored_keys(added.key());
   }
   return out.ByteSizeLong();
 }
 
 Answer<v1::ListQuotasResponse> ListQuotas(const metadata::Image& image,
                                           const v1::ListQuotasRequest& request) {
-  return ListPage<v1::ListQuotasResponse>(image, image.security.quotas, request, AddListedQuota);
+  return ListPage<v1::ListQuotasResponse>(image, image.security.quotas, request,
+                                          std::bind_front(AddListedQuota, std::cref(image)));
 }
 
 }  // namespace

@@ -2,7 +2,9 @@
 #include <string>
 #include <vector>
 
+#include <functional>
 #include "controller/service/security/methods.h"
+#include "controller/service/security/mirrored.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
 
@@ -36,17 +38,23 @@ Answer<decide::Command> DeleteRoleCommand(const v1::DeleteRoleRequest& request) 
   return SecurityCommand(decide::DeleteRole{*name}, request.request_id());
 }
 
-size_t AddListedRole(v1::ListRolesResponse& response, const std::string& name,
-                     const security::Role& role) {
+size_t AddListedRole(const metadata::Image& image, v1::ListRolesResponse& response,
+                     const std::string& name, const security::Role& role) {
   v1::Role& out = *response.add_roles();
   out.set_name(std::string(kRoleCollection) + name);
   out.mutable_members()->Add(role.members.begin(), role.members.end());
+  for (const std::string& member : role.members) {
+    const auto fingerprint = [&] { return mirror::MemberFingerprintOf(name, member); };
+    if (IsMirrored(image, &metadata::Mirror::copied_members, fingerprint))
+      out.add_mirrored_members(member);
+  }
   return out.ByteSizeLong();
 }
 
 Answer<v1::ListRolesResponse> ListRoles(const metadata::Image& image,
                                         const v1::ListRolesRequest& request) {
-  return ListPage<v1::ListRolesResponse>(image, image.security.roles, request, AddListedRole);
+  return ListPage<v1::ListRolesResponse>(image, image.security.roles, request,
+                                         std::bind_front(AddListedRole, std::cref(image)));
 }
 
 }  // namespace
