@@ -105,7 +105,8 @@ host::Task<int> RestoreTopic(Cluster& cluster, Common common, TopicRestoreOption
   request.set_validate_only(true);
   const auto preview = co_await CallTopicRestore(cluster, request);
   if (!preview) co_return Complain(preview.error());
-  if (common.dry_run || !common.for_programs()) PrintTopicRestore(common, *preview, 0);
+  if (common.dry_run || !common.for_programs())
+    PrintTopicRestore(common, *preview, preview->damaged_count());
   WarnIfTakenAround(*choice, {preview->backed_up_at_ms()});
   if (common.dry_run) co_return kOk;
   const std::string& name = preview->topic().topic();

@@ -4,6 +4,7 @@
 #include "proto/admin/routes.pb.h"
 #include "proto/admin/tiering.pb.h"
 #include "storage/features/tiering/core/manifest.h"
+#include "storage/features/tiering/core/root.h"
 #include "tests/cluster/restore_clients.h"
 
 namespace weir::cluster {
@@ -115,6 +116,8 @@ TEST_F(TopicRestore, PreviewsWhatALostTailLeavesOut) {
   RestoreTopicRequest request = RequestFor("orders");
   request.set_validate_only(true);
   EXPECT_EQ(Call(request).value().topic().partitions(0).missing_count(), 11);
+  EXPECT_EQ(Call(request).value().damaged_count(), 11);
+  EXPECT_THAT(Call(request).value().warnings(), testing::Contains(HasSubstr("offsets 10 to 20")));
 }
 
 TEST_F(TopicRestore, GoesOnAfterAnInterruptionThatOutlastsTheRetention) {
@@ -149,6 +152,8 @@ TEST_F(TopicRestore, CountsTheOffsetsOfADamagedObject) {
   old_->DeleteTopic("orders");
   bucket_->Corrupt(bucket_->KeysContaining("/data/").at(1), 70);
   EXPECT_EQ(Complete(RequestFor("orders")).damaged_count(), 10);
+  const metadata::RemoteLog& log = old_->cluster.metadata().remote_logs.begin()->second;
+  EXPECT_EQ(tier::DecodeRoot(log.root)->damaged.size(), 1U);
 }
 
 TEST_F(TopicRestore, WarnsThatTieringWasBeingTurnedOff) {

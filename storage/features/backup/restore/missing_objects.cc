@@ -70,6 +70,9 @@ host::Task<Result<MissingOffsets>> FindMissingOffsets(host::Host host, const Bac
       if (!found[i]->empty()) missing.emplace(ids[first + i], *found[i]);
     }
   }
+  for (const auto& [id, cut] : backup.cuts) {
+    if (cut.lost_tail != OffsetRange()) AddRange(missing[id], cut.lost_tail);
+  }
   co_return missing;
 }
 
@@ -78,7 +81,8 @@ void MarkDamaged(const MissingOffsets& missing, Backup& backup) {
     metadata::RemoteLog log = *backup.image.remote_logs.Find(id);
     auto root = DecodeRoot(log.root);
     if (!root) continue;
-    root->damaged = ranges;
+    for (const auto& [start, end] : ranges)
+      AddRange(root->damaged, {start, std::min(end, log.end)});
     log.root = EncodeRoot(*root);
     backup.image.remote_logs.Set(id, log);
   }
@@ -92,13 +96,16 @@ std::vector<std::string> WarningsOf(const MissingOffsets& missing, const Backup&
       offsets += Concat(offsets.empty() ? "" : ", ", start, " to ", end - 1);
     warnings.push_back(Concat("Objects of ", backup.image.topics.Find(id.topic)->name, "/",
                               id.index, " are missing or corrupt, so its offsets ", offsets,
-                              " may be unreadable."));
+                              backup.CutOf(id).lost_tail == OffsetRange()
+                                  ? " may be unreadable."
+                                  : " are affected. The last of them are cut off, unless you put "
+                                    "the objects back before the restore."));
   }
   if (missing.empty()) return warnings;
   warnings.push_back(
       Concat("This backup is incomplete in ", missing.size(),
-             " of its partitions. Put the objects back, or choose another of weir bucket backups "
-             "with --backup: one from after a repair has the records."));
+             " of its partitions. If only a manifest is lost, the cluster rebuilds it. Otherwise "
+             "put the objects back, or choose another of weir bucket backups with --backup."));
   return warnings;
 }
 

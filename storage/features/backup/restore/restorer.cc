@@ -93,11 +93,6 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
     if (!dropped) co_return NotAttempted(dropped.error().message);
     Answer<Response> preview = Prepare(request, *backup);
     if (!preview) co_return preview;
-    if (*dropped) {
-      preview->add_warnings(
-          "An object of this backup is missing or corrupt, so offsets are left out. An earlier "
-          "backup may be complete: choose one of weir bucket backups with --backup.");
-    }
     const auto rehearsed =
         co_await RestoreSchemas(scope_, *with_.core->schema_archive, backup->content,
                                 claim->restore_count, /*is_dry_run=*/true);

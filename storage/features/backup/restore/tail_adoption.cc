@@ -151,6 +151,7 @@ host::Task<Result<void>> Adoption::VerifyTail(std::string folder) {
 void LeaveTailOut(Backup& backup, const PartitionId& id) {
   LogCut& cut = backup.cuts.at(id);
   cut.missing_count += cut.tail.back().end - cut.tail.front().base;
+  cut.lost_tail = {cut.tail.front().base, cut.tail.back().end};
   cut.misses_transactions = true;
   cut.tail.clear();
   backup.fully_uploaded.erase(id);
@@ -213,12 +214,11 @@ host::Task<Result<void>> AdoptTail(host::Host host, std::string folder, Backup& 
   co_return co_await AdoptTail(host, std::move(folder), backup, id, copy);
 }
 
-host::Task<Result<bool>> DropDamagedTails(host::Host host, std::string folder, Backup& backup) {
+host::Task<Result<void>> DropDamagedTails(host::Host host, std::string folder, Backup& backup) {
   std::vector<PartitionId> tailed;
   for (const auto& [id, log] : backup.image.remote_logs) {
     if (!backup.CutOf(id).tail.empty()) tailed.push_back(id);
   }
-  bool has_dropped = false;
   for (size_t first = 0; first < tailed.size(); first += kConcurrentAdoptions) {
     std::deque<Adoption> adoptions;
     std::vector<host::Task<Result<void>>> checks;
@@ -232,10 +232,9 @@ host::Task<Result<bool>> DropDamagedTails(host::Host host, std::string folder, B
       if (!results[i].error().is_missing_or_corrupt())
         co_return std::unexpected(results[i].error());
       LeaveTailOut(backup, tailed[first + i]);
-      has_dropped = true;
     }
   }
-  co_return has_dropped;
+  co_return Result<void>();
 }
 
 host::Task<Result<void>> AdoptTails(host::Host host, std::string folder, Backup& backup) {

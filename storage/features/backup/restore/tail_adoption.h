@@ -12,8 +12,8 @@
 
 namespace weir::tier {
 
-// Leaves out the tails that AdoptTails would, and writes nothing. Returns whether there are any.
-host::Task<Result<bool>> DropDamagedTails(host::Host host, std::string folder, Backup& backup);
+// Leaves out the tails that AdoptTails would, and writes nothing.
+host::Task<Result<void>> DropDamagedTails(host::Host host, std::string folder, Backup& backup);
 
 // Afterwards no cut of `backup` has a tail. One whose objects are missing or corrupt is left out,
 // and its cut says so.

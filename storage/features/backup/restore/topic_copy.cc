@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/concat.h"
+#include "storage/features/backup/restore/missing_objects.h"
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/tail_adoption.h"
 #include "storage/features/tiering/core/data_object.h"
@@ -130,6 +131,7 @@ host::Task<Result<void>> TopicCopy::CopyData(PartitionId id, ManifestEntry entry
   if (!content.error().is_missing_or_corrupt()) co_return std::unexpected(content.error());
   LOG(ERROR) << "the restore of a topic leaves out " << key << ": " << content.error();
   damaged_count_ += entry.end - entry.base;
+  MarkDamaged({{id, {{entry.base, entry.end}}}}, backup_);
   co_return co_await CopySubstitutes(id, {entry.base, entry.end}, std::move(saved));
 }
 

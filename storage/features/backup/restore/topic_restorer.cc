@@ -127,6 +127,10 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
     if (!missing) co_return NotBegun(missing.error());
     for (const std::string& warning : WarningsOf(*missing, source->backup))
       response.add_warnings(warning);
+    for (const auto& [id, ranges] : *missing) {
+      for (const auto& [start, end] : ranges)
+        response.set_damaged_count(response.damaged_count() + (end - start));
+    }
     co_return response;
   }
   const auto marker = co_await ChooseMarker({.copy = TopicId(with_.host.random.NextUuid()),

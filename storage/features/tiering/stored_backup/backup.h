@@ -24,6 +24,7 @@
 #include "proto/node/restore_points.pb.h"
 #include "proto/tiering/backup.pb.h"
 #include "storage/features/tiering/core/manifest.h"
+#include "storage/features/tiering/core/offset_ranges.h"
 
 namespace weir::tier {
 
@@ -83,6 +84,8 @@ struct LogCut {
   bool misses_transactions = false;
   // It had no working leader, so it is not known how many offsets it lacks.
   bool is_unavailable = false;
+  // A restore has left out this tail, because it is missing or corrupt. That is not stored.
+  OffsetRange lost_tail = {};
 
   bool is_short() const { return missing_count > 0 || is_unavailable; }
   bool operator==(const LogCut&) const = default;
