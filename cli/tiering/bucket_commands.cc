@@ -49,6 +49,21 @@ host::Task<int> ShowBucket(Cluster& cluster, Common common) {
   co_return kOk;
 }
 
+// Earlier backups may refer to objects that have been replaced since, or be lost themselves.
+host::Task<int> AwaitBackup(Cluster& cluster, int64_t since_ms) {
+  const Instant deadline = cluster.host.clock.Now() + kBucketCheckTimeout;
+  std::string error;
+  while (error.empty() && cluster.host.clock.Now() < deadline) {
+    co_await host::Sleep(cluster.host, kScrubPollInterval);
+    const auto bucket = co_await AskBucket(cluster);
+    if (!bucket) co_return Complain(bucket.error());
+    if (bucket->maintenance().backed_up_at_ms() >= since_ms) co_return kOk;
+    error = bucket->maintenance().backup_error();
+  }
+  co_return Complain("the objects are intact, but no backup has followed the scrub: " +
+                     (error.empty() ? "see weir bucket status" : error));
+}
+
 host::Task<int> AwaitScrub(Cluster& cluster, Common common, admin::v1::StartScrubResponse started) {
   while (true) {
     const auto bucket = co_await AskBucket(cluster);
@@ -63,7 +78,8 @@ host::Task<int> AwaitScrub(Cluster& cluster, Common common, admin::v1::StartScru
       PrintScrub(common, *bucket);
       if (!scrub.error().empty())
         co_return Complain("the scrub did not complete: " + scrub.error());
-      co_return bucket->damaged_object_count() > 0 ? kUnhealthy : kOk;
+      if (bucket->damaged_object_count() > 0) co_return kUnhealthy;
+      co_return co_await AwaitBackup(cluster, scrub.completed_at_ms());
     }
     co_await host::Sleep(cluster.host, kScrubPollInterval);
   }
@@ -106,7 +122,7 @@ void AddScrub(CLI::App* noun, Invocation& invocation) {
                   "Wait for the result; exit code 3 if an object is missing or corrupt");
   scrub->footer(
       "It downloads all that it checks, and replaces a scrub that is running.\n"
-      "It does not verify backups. A new one is taken after it ends.\n"
+      "It does not verify backups. A new one is taken after it ends, and --wait waits for that.\n"
       "Examples:\n"
       "  weir bucket scrub\n"
       "  weir bucket scrub --topic orders --wait");

@@ -195,6 +195,10 @@ class Tiering(unittest.TestCase):
         cluster.await_finding("damaged_objects", "scrubbed/0 is corrupt")
         self.store.put(key, content)
         eventually(lambda: cluster.weir(*scrub))
+        self.addCleanup(self.store.set_faults)
+        self.store.set_faults(is_read_only=True)
+        self.assertRaisesRegex(AssertionError, "no backup has followed", cluster.weir, *scrub)
+        self.store.set_faults()
         cluster.await_health()
 
     def test_a_second_cluster_with_the_same_prefix_is_refused(self) -> None:
