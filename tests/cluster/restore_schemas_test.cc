@@ -189,6 +189,13 @@ TEST_F(RestoreSchemas, AreReadAfterTheUploadsThatABackupWaitsFor) {
   EXPECT_EQ(RegistrySite(2, bucket_).Restore(/*validate_only=*/true).schema_count(), 2);
 }
 
+TEST_F(RestoreSchemas, ThatAreCorruptInTheBucketAreWrittenAgain) {
+  bucket_->Corrupt(Pages().at(0), 10);
+  old_->PassLossWindow();
+  old_.reset();
+  EXPECT_EQ(RegistrySite(2, bucket_).Restore().schema_count(), 1);
+}
+
 TEST_F(RestoreSchemas, ThatCannotBeReadFailTheBackup) {
   const metadata::Image& image = old_->cluster.metadata();
   const PartitionId log{image.TopicNamed("__weir_schemas")->id, PartitionIndex(0)};

@@ -15,7 +15,7 @@ namespace {
 
 using storage::SchemaArchive;
 
-// Nothing reads the pages before a restore, so they are replaced in case one has become corrupt.
+// It limits how many backups one lost page can cost.
 constexpr int kLossWindowsOfReuse = 24;
 
 host::Task<Result<SchemaPages>> UploadPages(TaskScope& scope, SchemaArchive::Export source,
@@ -36,17 +36,6 @@ host::Task<Result<SchemaPages>> UploadPages(TaskScope& scope, SchemaArchive::Exp
   }
 }
 
-host::Task<Result<bool>> AreAllListed(host::ObjectStore& store, SchemaPages pages) {
-  if (pages.count == 0) co_return true;
-  size_t count = 0;
-  for (ListingPages listing(store, {.prefix = pages.prefix}); listing.has_more();) {
-    const auto listed = co_await listing.Next();
-    if (!listed) co_return std::unexpected(listed.error());
-    count += listed->objects.size();
-  }
-  co_return std::cmp_equal(count, pages.count);
-}
-
 host::Task<Result<Bytes>> ReadSchemaPage(TaskScope& scope, std::string key) {
   const auto sealed = co_await GetObject(scope.store(), key);
   if (!sealed) co_return std::unexpected(sealed.error().While("reading " + key));
@@ -58,6 +47,14 @@ host::Task<Result<Bytes>> ReadSchemaPage(TaskScope& scope, std::string key) {
   const auto page = co_await host::Computed(scope.host().work, std::move(unseal));
   if (!page) co_return std::unexpected(page.error().While("reading " + key));
   co_return page;
+}
+
+host::Task<Result<void>> VerifyPages(TaskScope& scope, SchemaPages pages) {
+  for (int32_t index = 0; index < pages.count; ++index) {
+    const Result<Bytes> page = co_await ReadSchemaPage(scope, pages.KeyOf(index));
+    if (!page) co_return std::unexpected(page.error());
+  }
+  co_return Result<void>();
 }
 
 std::unexpected<Refusal> SchemasNotRestored(const std::string& why) {
@@ -87,9 +84,8 @@ host::Task<Result<SchemaPages>> SchemaPageWriter::Write(TaskScope& scope, Schema
   if (written_ && now < written_->expires_at &&
       (written_->revision == source->revision ||
        PLANTED_BUG("tier: outdated schemas are reused"))) {
-    const Result<bool> are_listed = co_await AreAllListed(scope.store(), written_->pages);
-    if (!are_listed) co_return std::unexpected(are_listed.error());
-    if (*are_listed) co_return written_->pages;
+    const SchemaPages earlier = written_->pages;
+    if (co_await VerifyPages(scope, earlier)) co_return earlier;
   }
   written_.reset();
   const auto pages = co_await UploadPages(scope, *source, std::move(folder));
