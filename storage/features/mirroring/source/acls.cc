@@ -14,7 +14,7 @@
 namespace weir::mirror {
 namespace {
 
-host::Task<Answer<SourceAcls>> ReadAllAcls(kafka::client::Client client) {
+host::Task<Answer<SourceAcls>> ReadAllAcls(kafka::client::Client client, std::string own_cluster) {
   constexpr int8_t kAny = 1;
   const auto connection = co_await client.Any();
   if (!connection) co_return std::unexpected(connection.error());
@@ -28,7 +28,7 @@ host::Task<Answer<SourceAcls>> ReadAllAcls(kafka::client::Client client) {
                                            .host_filter = std::nullopt,
                                            .operation = kAny,
                                            .permission_type = kAny,
-                                           .weir_include_roles = true};
+                                           .weir_mirror_cluster = own_cluster};
   const auto response = co_await (*connection)->Call<kafka::DescribeAclsApi>(request);
   if (!response) co_return std::unexpected(response.error());
   co_return AclsIn(response->message);
@@ -37,7 +37,8 @@ host::Task<Answer<SourceAcls>> ReadAllAcls(kafka::client::Client client) {
 }  // namespace
 
 host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> topics) {
-  Answer<SourceAcls> all = co_await ReadAllAcls(link.client);
+  Answer<SourceAcls> all =
+      co_await ReadAllAcls(link.client, link.core->image().cluster_id.ToString());
   if (!all) co_return all;
   // The audit topic does not count as a filter: without any, a wildcard stays one.
   *link.spec.mutable_excluded_topics() = std::move(link.stated_excluded_topics);
@@ -61,7 +62,8 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
   const auto members = mirror != nullptr ? mirror->copied_members : std::vector<uint64_t>();
   auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
                  copied, promoted, here = image.security, members] {
-    SourceAcls acls = WithoutPromoted(FilterAcls(all, spec, topics, here), copied, promoted, here);
+    SourceAcls acls = WithoutPromoted(FilterAcls(WithoutStaleEchoes(all, here), spec, topics, here),
+                                      copied, promoted, here);
     for (const security::Acl& acl : all.copied) {
       if (here.acls.Contains(acl)) acls.shared.push_back(acl);
     }

@@ -14,10 +14,11 @@ host::Task<Answer<SourceQuotas>> ReadSourceQuotas(Link link) {
   if (!connection) co_return std::unexpected(connection.error());
   if (!(*connection)->VersionOf(kafka::DescribeClientQuotasRequest::kMessage))
     co_return UnlistedQuotas("the source does not support DescribeClientQuotas");
-  const kafka::DescribeClientQuotasRequest all;
+  const std::string own_cluster = link.core->image().cluster_id.ToString();
+  const kafka::DescribeClientQuotasRequest all{.weir_mirror_cluster = own_cluster};
   const auto response = co_await (*connection)->Call<kafka::DescribeClientQuotasApi>(all);
   if (!response) co_return std::unexpected(response.error());
-  co_return QuotasIn(response->message, link.spec);
+  co_return QuotasIn(response->message, link.spec, link.core->image().security);
 }
 
 }  // namespace weir::mirror

@@ -8,6 +8,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
 #include "common/metadata/security_records.h"
+#include "common/mirroring/fingerprints.h"
 #include "common/security/admin/names.h"
 #include "common/security/authorizer.h"
 #include "storage/features/mirroring/source/acls.h"
@@ -36,6 +37,24 @@ Problem OmittedAclsProblem(const std::string& mirror, const std::vector<std::str
 bool HasMembers(const security::State& here, const std::string& name, const security::Role& role) {
   const security::Role* stored = here.roles.Find(name);
   return stored != nullptr && std::ranges::includes(stored->members, role.members);
+}
+
+// Echoes are this cluster's own, and must not become the mirror's.
+std::map<std::string, security::Role> FollowedRoles(const SourceAcls& source,
+                                                    const metadata::Mirror* mirror) {
+  if (!source.roles || mirror == nullptr) return {};
+  std::map<std::string, security::Role> followed;
+  for (auto [name, role] : *source.roles) {
+    const auto is_own = [&](const std::string& member) {
+      if (source.echoes.empty()) return false;
+      const uint64_t fingerprint = MemberFingerprintOf(name, member);
+      return source.echoes.contains(fingerprint) &&
+             !std::ranges::binary_search(mirror->copied_members, fingerprint);
+    };
+    std::erase_if(role.members, is_own);
+    if (!role.members.empty() || !is_own("")) followed.emplace(name, std::move(role));
+  }
+  return followed;
 }
 
 node::v1::ChangeMirrorRequest AclChangeOf(const std::vector<security::Acl>& acls,
@@ -78,10 +97,9 @@ host::Task<RoundResult> AclSync::Follow() {
 
 AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
   Wanted wanted{source.copied};
-  if (!source.roles || !metadata::RequireLevel(scope_.image(), metadata::kRacksLevel, ""))
-    return wanted;
+  if (!metadata::RequireLevel(scope_.image(), metadata::kRacksLevel, "")) return wanted;
   const security::Authorizer& authorizer = scope_.core()->access->authorizer();
-  for (const auto& [name, role] : *source.roles) {
+  for (const auto& [name, role] : FollowedRoles(source, scope_.link().mirror())) {
     if (!authorizer.NamesSuperUser(std::string(security::kRolePrefix) + name)) {
       wanted.roles.emplace(name, role);
     } else if (!HasMembers(scope_.image().security, name, role)) {

@@ -50,8 +50,9 @@ host::Task<RoundResult> FollowQuotas(const Scope* scope, SourceSnapshot* snapsho
     co_return result;
   if (!source->is_listed)
     co_return RoundResult::Failed(OmittedQuotasProblem(link, source->left_out.at("")));
-  if (!co_await scope->Wait(AreQuotasStored(scope->core(), source->copied, *mirror))) {
-    const Answer<Omissions> omissions = co_await SubmitChange(scope, QuotaChangeOf(source->copied));
+  const Quotas followed = FollowedQuotas(*source, *mirror);
+  if (!co_await scope->Wait(AreQuotasStored(scope->core(), followed, *mirror))) {
+    const Answer<Omissions> omissions = co_await SubmitChange(scope, QuotaChangeOf(followed));
     if (!omissions) co_return RoundResult::Failed(ControllerProblem(omissions.error()));
     for (const auto& omission : *omissions)
       result.problems.emplace("", OmittedQuotasProblem(link, omission.message()));

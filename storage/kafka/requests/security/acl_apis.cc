@@ -12,6 +12,7 @@
 #include "proto/admin/security.pb.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/request_access.h"
+#include "storage/kafka/requests/security/mirror_echoes.h"
 #include "storage/kafka/requests/security/refusals.h"
 #include "storage/kafka/schema/create_acls.h"
 #include "storage/kafka/schema/delete_acls.h"
@@ -146,7 +147,11 @@ void DescribeAclsApi::Serve(Broker& broker, std::shared_ptr<Call<DescribeAclsApi
       AddDescribedAcl(*acl, response.resources);
     }
   }
-  if (filter && call->request().weir_include_roles) {
+  if (filter && call->request().weir_mirror_cluster) {
+    for (const auto copied : {&metadata::Mirror::copied_acls, &metadata::Mirror::copied_members}) {
+      AddEchoes(broker.catalog->image(), call->request().weir_mirror_cluster, copied,
+                response.weir_echoes);
+    }
     auto& roles = response.weir_roles.emplace();
     for (const auto& [name, role] : broker.catalog->image().security.roles) {
       roles.push_back({name, {role.members.begin(), role.members.end()}});

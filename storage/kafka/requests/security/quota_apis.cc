@@ -13,6 +13,7 @@
 #include "proto/admin/security.pb.h"
 #include "storage/kafka/requests/changes.h"
 #include "storage/kafka/requests/request_access.h"
+#include "storage/kafka/requests/security/mirror_echoes.h"
 #include "storage/kafka/requests/security/refusals.h"
 #include "storage/kafka/schema/alter_client_quotas.h"
 #include "storage/kafka/schema/describe_client_quotas.h"
@@ -179,6 +180,8 @@ void DescribeClientQuotasApi::Serve(Broker& broker,
   DescribeClientQuotasResponse response{.entries = std::nullopt};
   Tell(filter, response);
   if (filter) {
+    AddEchoes(broker.catalog->image(), call->request().weir_mirror_cluster,
+              &metadata::Mirror::copied_quotas, response.weir_echoes);
     auto& entries = response.entries.emplace();
     for (const auto& [entity, values] : broker.catalog->image().security.quotas) {
       if (filter->Matches(entity)) entries.push_back(DescribeQuota(entity, values));

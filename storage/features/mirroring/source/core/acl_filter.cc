@@ -162,6 +162,21 @@ SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copie
   return source;
 }
 
+SourceAcls WithoutStaleEchoes(SourceAcls source, const security::State& here) {
+  if (source.echoes.empty() || !source.roles) return source;
+  std::erase_if(source.copied, [&](const Acl& acl) {
+    return !here.acls.Contains(acl) && source.echoes.contains(AclFingerprintOf(acl));
+  });
+  for (auto& [name, role] : *source.roles) {
+    const security::Role* own = here.roles.Find(name);
+    std::erase_if(role.members, [&](const std::string& member) {
+      return (own == nullptr || !std::ranges::binary_search(own->members, member)) &&
+             source.echoes.contains(MemberFingerprintOf(name, member));
+    });
+  }
+  return source;
+}
+
 SourceAcls WithNamedRoles(SourceAcls source, const std::vector<uint64_t>& copied_members,
                           const security::State& here) {
   if (!source.roles) return source;

@@ -27,6 +27,9 @@ SourceAcls FilterAcls(SourceAcls source, const admin::v1::MirrorSpec& spec,
 SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copied,
                            const std::set<std::string>& promoted, const security::State& here);
 
+// Leaves out what the source has copied from this cluster, and this cluster has removed since.
+SourceAcls WithoutStaleEchoes(SourceAcls source, const security::State& here);
+
 // Keeps the roles that the copied ACLs name, and those that have an ACL and `copied_members` here.
 // One that the source lacks has no members.
 SourceAcls WithNamedRoles(SourceAcls source, const std::vector<uint64_t>& copied_members,

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/source/core/quotas.h"
 
+#include <algorithm>
+#include <set>
 #include <utility>
+#include "common/mirroring/fingerprints.h"
 #include "common/security/admin/names.h"
 #include "common/security/admin/quota_keys.h"
 #include "storage/features/mirroring/source/core/responses.h"
@@ -42,6 +45,20 @@ void AddValues(const security::QuotaEntity& entity, const QuotaEntry& entry, Sou
   }
 }
 
+template <class Keeps>
+Quotas WithoutEchoesUnless(const SourceQuotas& source, Keeps keeps) {
+  if (source.echoes.empty()) return source.copied;
+  Quotas kept;
+  for (const auto& [entity, values] : source.copied) {
+    for (const auto& each : values) {
+      const uint64_t fingerprint = QuotaFingerprintOf(entity, each.first, each.second);
+      if (!source.echoes.contains(fingerprint) || keeps(entity, each, fingerprint))
+        kept[entity].insert(each);
+    }
+  }
+  return kept;
+}
+
 }  // namespace
 
 SourceQuotas UnlistedQuotas(std::string reason) {
@@ -49,7 +66,7 @@ SourceQuotas UnlistedQuotas(std::string reason) {
 }
 
 SourceQuotas QuotasIn(const kafka::DescribeClientQuotasResponse& response,
-                      const admin::v1::MirrorSpec& spec) {
+                      const admin::v1::MirrorSpec& spec, const security::State& here) {
   const ErrorCode code{response.error_code};
   if (code == ErrorCode::kClusterAuthorizationFailed)
     return UnlistedQuotas(
@@ -70,7 +87,19 @@ SourceQuotas QuotasIn(const kafka::DescribeClientQuotasResponse& response,
       AddValues(*entity, entry, quotas);
     }
   }
+  quotas.echoes.insert(response.weir_echoes.begin(), response.weir_echoes.end());
+  // An echo that this cluster lacks is of a value that was changed or removed here.
+  quotas.copied = WithoutEchoesUnless(quotas, [&](const auto& entity, const auto& value, uint64_t) {
+    const security::QuotaValues* own = here.quotas.Find(entity);
+    return own != nullptr && std::ranges::count(*own, value) > 0;
+  });
   return quotas;
+}
+
+Quotas FollowedQuotas(const SourceQuotas& source, const metadata::Mirror& mirror) {
+  return WithoutEchoesUnless(source, [&](const auto&, const auto&, uint64_t fingerprint) {
+    return std::ranges::binary_search(mirror.copied_quotas, fingerprint);
+  });
 }
 
 }  // namespace weir::mirror

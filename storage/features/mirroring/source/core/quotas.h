@@ -2,7 +2,9 @@
 // Which of a source's quotas a mirror copies. Nothing in a response is trusted. Pure.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include "common/base/error_code.h"
 #include "common/mirroring/quota_plan.h"
@@ -17,10 +19,15 @@ struct SourceQuotas {
   Quotas copied = {};
   // By entity, why it or one of its values is not copied. The empty name stands for all.
   std::map<std::string, std::string> left_out = {};
+  // Fingerprints of what the source has copied from this cluster.
+  std::set<uint64_t> echoes = {};
 };
 
 SourceQuotas UnlistedQuotas(std::string reason);
 SourceQuotas QuotasIn(const kafka::DescribeClientQuotasResponse& response,
-                      const admin::v1::MirrorSpec& spec);
+                      const admin::v1::MirrorSpec& spec, const security::State& here);
+
+// Without the echoes, which are this cluster's own and must not become the mirror's.
+Quotas FollowedQuotas(const SourceQuotas& source, const metadata::Mirror& mirror);
 
 }  // namespace weir::mirror

@@ -172,6 +172,7 @@ Answer<SourceAcls> AclsIn(const kafka::DescribeAclsResponse& response) {
       }
     }
   }
+  acls.echoes.insert(response.weir_echoes.begin(), response.weir_echoes.end());
   if (response.weir_roles) {
     auto& roles = acls.roles.emplace();
     for (const auto& [name, listed] : *response.weir_roles) {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include <set>
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
 #include "common/security/state.h"
@@ -56,6 +57,8 @@ struct SourceAcls {
   std::vector<security::Acl> shared = {};
   // The roles that `copied` names. Nothing if the source does not tell its roles.
   std::optional<std::map<std::string, security::Role>> roles = {};
+  // Fingerprints of what the source has copied from this cluster.
+  std::set<uint64_t> echoes = {};
 };
 
 // "the source responds to `what` with ERROR_NAME", and the source's own words.
