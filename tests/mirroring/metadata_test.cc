@@ -158,6 +158,8 @@ TEST_F(Following, InBothDirectionsBringsBackNothingThatWasRevoked) {
   ASSERT_EQ(south.image().security.quotas.size(), 1U);
   EXPECT_THAT(north.image().mirrors.Find("dr")->copied_members, ElementsAre());
   EXPECT_THAT(north.image().mirrors.Find("dr")->copied_quotas, ElementsAre());
+  const std::string described = Describe(north, "").SerializeAsString();
+  EXPECT_THAT(described, HasSubstr("role 'ops' is mirrored in both directions"));
 
   v1::UpdateRoleRequest revocation;
   revocation.set_name("roles/ops");
@@ -171,6 +173,12 @@ TEST_F(Following, InBothDirectionsBringsBackNothingThatWasRevoked) {
     EXPECT_THAT(region->image().security.roles.Find("ops")->members, ElementsAre("User:bob"));
     EXPECT_TRUE(region->image().security.quotas.empty());
   }
+
+  // A mirror shows one problem of each cause.
+  ASSERT_TRUE(in_north.RemoveAcls({joins("Role:ops")}));
+  ASSERT_TRUE(in_north.SetQuota(ann, {{"producer_byte_rate", 1e6}}));
+  RunFor(seconds(12));
+  EXPECT_THAT(Describe(north, "").SerializeAsString(), HasSubstr("quotas are mirrored in both"));
 }
 
 TEST_F(Following, CopiesQuotasALastTimeInAPromotion) {

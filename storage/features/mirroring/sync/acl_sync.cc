@@ -40,7 +40,7 @@ bool HasMembers(const security::State& here, const std::string& name, const secu
 }
 
 // Echoes are this cluster's own, and must not become the mirror's.
-std::map<std::string, security::Role> FollowedRoles(const SourceAcls& source,
+std::map<std::string, security::Role> FollowedRoles(SourceAcls& source,
                                                     const metadata::Mirror* mirror) {
   if (!source.roles || mirror == nullptr) return {};
   std::map<std::string, security::Role> followed;
@@ -51,7 +51,11 @@ std::map<std::string, security::Role> FollowedRoles(const SourceAcls& source,
       return source.echoes.contains(fingerprint) &&
              !std::ranges::binary_search(mirror->copied_members, fingerprint);
     };
-    std::erase_if(role.members, is_own);
+    if (std::erase_if(role.members, is_own) > 0) {
+      source.refused.push_back("role " + security::Quoted(name) +
+                               " is mirrored in both directions, so the source would take it over "
+                               "when its own mirror ends: filter its ACLs out of one mirror");
+    }
     if (!role.members.empty() || !is_own("")) followed.emplace(name, std::move(role));
   }
   return followed;

@@ -51,6 +51,12 @@ host::Task<RoundResult> FollowQuotas(const Scope* scope, SourceSnapshot* snapsho
   if (!source->is_listed)
     co_return RoundResult::Failed(OmittedQuotasProblem(link, source->left_out.at("")));
   const Quotas followed = FollowedQuotas(*source, *mirror);
+  if (followed != source->copied) {
+    result.problems.emplace(
+        "", OmittedQuotasProblem(link,
+                                 "quotas are mirrored in both directions, so the source would take "
+                                 "over this cluster's when its own mirror ends"));
+  }
   if (!co_await scope->Wait(AreQuotasStored(scope->core(), followed, *mirror))) {
     const Answer<Omissions> omissions = co_await SubmitChange(scope, QuotaChangeOf(followed));
     if (!omissions) co_return RoundResult::Failed(ControllerProblem(omissions.error()));
