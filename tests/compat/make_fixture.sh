@@ -63,7 +63,8 @@ start() {
   export WEIR_FOLDER WEIR_BOOTSTRAP
   # ACLs need authorization, and the tests call without a login.
   weir dev stop --dir "$WEIR_FOLDER" 2> /dev/null
-  jq '.processes[].command += ["--authorization=enforce", "--super_users=User:ANONYMOUS"]' \
+  jq '.processes[].command += ["--authorization=enforce", "--super_users=User:ANONYMOUS"]
+    | (.processes[] | select(.name | startswith("node"))).command += ["--rack=zone"]' \
     "$WEIR_FOLDER/dev.json" > "$work/dev.json"
   mv "$work/dev.json" "$WEIR_FOLDER/dev.json"
   serve_bucket --save="$WEIR_FOLDER/bucket"
@@ -211,6 +212,8 @@ tier() {
 fill_source() {
   local topic
   weir user create copier --new-password-file "$work/password"
+  weir role create copied-role carol
+  weir quota set user:carol consumer_byte_rate=7654321
   for topic in mirrored promoted; do
     weir topic create "$topic" -p 1 -c retention.ms=-1
     write "$topic" 20 lz4
@@ -226,10 +229,13 @@ mirror() {
   WEIR_BOOTSTRAP=$(sed -n 's/^Bootstrap: *//p' "$work/source") fill_source
   # With a login, so that the mirror has a secret.
   weir dev stop --dir "$source" 2> /dev/null
-  jq '(.processes[] | select(.name == "node-1")).command += ["--listener_security=kafka=SASL_PLAINTEXT"]' \
+  jq '(.processes[] | select(.name == "node-1")).command += ["--listener_security=kafka=SASL_PLAINTEXT"]
+    | .processes[].command += ["--authorization=enforce", "--super_users=User:copier;User:ANONYMOUS"]' \
     "$source/dev.json" > "$work/dev.json"
   mv "$work/dev.json" "$source/dev.json"
   weir dev start --dir "$source" > /dev/null 2>&1
+  WEIR_BOOTSTRAP=$(sed -n 's/^Bootstrap: *//p' "$work/source") \
+    weir acl allow Role:copied-role read topic:mirrored
   kcat -q -b "$kafka" -P -t mirrored -k key -X transactional.id=teller -X sasl.mechanism=PLAIN \
     -X security.protocol=SASL_PLAINTEXT -X sasl.username=copier -X sasl.password=mirror-password \
     < <(printf 'open%300s\n' 1 2 3 4 5 6 7 8; sleep 30) &
@@ -240,6 +246,8 @@ mirror() {
   kill -9 "$producer"
   weir mirror promote origin --topic promoted --yes
   weir mirror pause origin
+  weir role list | grep carol
+  weir quota list | grep carol
   kill_all "$source"
   rm -r "$source"
   write promoted 10 none
@@ -254,7 +262,8 @@ fill() {
   create cached -c weir.durability=cache -c min.insync.replicas=2
   create compacted "${small[@]}" -c cleanup.policy=compact -c min.cleanable.dirty.ratio=0.01 \
     -c delete.retention.ms=$forever
-  create stamped -c message.timestamp.type=LogAppendTime
+  create stamped -c message.timestamp.type=LogAppendTime -c weir.leader.racks=zone
+  weir config set weir.client.racks=127.0.0.0/8=zone
   create packed -c compression.type=zstd -c confluent.schema.validation.context.name=.lab
   for topic in plain cached compacted stamped packed; do write "$topic" 100 none; done
   create codecs
