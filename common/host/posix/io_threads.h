@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A few threads that do what would hold the strand up, such as to wait for the disk. They start
-// when there is something to do, one for each job that finds all others busy, and then stay.
+// when there is something to do, one for each job that finds all others busy, and end when idle.
 //
 // Submit comes from the strand; `done` runs there.
 #pragma once
@@ -22,7 +22,8 @@ namespace weir::host {
 class IoThreads {
  public:
   // `name` is a literal: the threads are called so.
-  IoThreads(Strand& strand, size_t threads_max, const char* name = "weir-disk");
+  IoThreads(Strand& strand, size_t threads_max, const char* name = "weir-disk",
+            Duration keep_alive = std::chrono::seconds(60));
   ~IoThreads();
 
   // Finishes the jobs that were submitted, drops what nobody has been told yet, and from now on
@@ -46,21 +47,32 @@ class IoThreads {
     Instant queued;
   };
 
-  void RunJobs();
+  struct Worker {
+    std::thread thread;
+    std::condition_variable wake_up;
+    bool is_idle = false;
+  };
+
+  void RunJobs(const std::shared_ptr<Worker>& self);
+  // False if the thread is to end.
+  bool AwaitJob(const std::shared_ptr<Worker>& self, std::unique_lock<std::mutex>& lock);
   // The wait of a job that starts, if it is to be logged. With mutex_ held.
   std::optional<Duration> LongWaitSince(Instant queued);
 
   std::shared_ptr<Mailbox> mailbox_;
   const size_t threads_max_;
   const char* const name_;
-  std::vector<std::thread> threads_;
+  const Duration keep_alive_;
 
   std::mutex mutex_;
-  std::condition_variable changed_;
   // Guarded by mutex_.
   std::deque<Job> jobs_;
   Instant wait_logged_at_;
-  size_t idle_ = 0;
+  std::vector<std::shared_ptr<Worker>> workers_;
+  // The last one gets the next job, so that a light load does not keep all threads alive.
+  std::vector<std::shared_ptr<Worker>> idle_;
+  // The thread that ended last. The next one that ends joins it, or End does.
+  std::thread retired_;
   bool ending_ = false;
 };
 
