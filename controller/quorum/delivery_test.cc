@@ -53,5 +53,15 @@ TEST_F(DeliveryTest, TellsNoEntryThatASnapshotCovers) {
   EXPECT_EQ(delivery_.delivered(), LogIndex(9));
 }
 
+TEST(EntryCache, LimitsSmallEntriesByTheirNumberButKeepsNeededOnes) {
+  EntryCache cache(1 << 20);
+  for (int index = 1; index <= 10'000; ++index) cache.Append({LogIndex(index), Term(1), Bytes()});
+  cache.Trim(LogIndex(5000));
+  EXPECT_EQ(cache.Find(LogIndex(5000)), nullptr);
+  EXPECT_NE(cache.Find(LogIndex(5001)), nullptr);
+  cache.Trim(LogIndex(10'000));
+  EXPECT_NE(cache.Find(LogIndex(9000)), nullptr);
+}
+
 }  // namespace
 }  // namespace weir::quorum

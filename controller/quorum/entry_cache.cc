@@ -24,7 +24,10 @@ void EntryCache::TruncateFrom(LogIndex from) {
 }
 
 void EntryCache::Trim(LogIndex needed) {
-  while (bytes_ > bytes_max_ && !entries_.empty() && entries_.front().index <= needed) {
+  // A small entry takes several times the size of its payload.
+  constexpr size_t kEntriesMax = 2048;
+  while ((bytes_ > bytes_max_ || entries_.size() > kEntriesMax) && !entries_.empty() &&
+         entries_.front().index <= needed) {
     bytes_ -= entries_.front().payload.size();
     entries_.pop_front();
   }
