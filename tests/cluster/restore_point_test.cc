@@ -321,5 +321,22 @@ TEST_F(RestorePoint, SaysWhichTopicLacksItsTail) {
   }
 }
 
+TEST_F(RestorePoint, StillReportsALostTailAfterAnInterruption) {
+  OverlapTransactions();
+  const auto bucket = CopyOfBucket();
+  for (const std::string& key : bucket->KeysContaining("/tails/")) bucket->Corrupt(key, 20);
+  Site site(2, bucket);
+  const int32_t damaged = site.Restore(/*validate_only=*/true).damaged_partition_count();
+  ASSERT_GT(damaged, 0);
+  const size_t backups = bucket->KeysContaining("/backups/").size();
+  bucket->Intercept([&](const sim::BucketRequest&) {
+    const bool has_stored_its_copy = bucket->KeysContaining("/backups/").size() > backups;
+    return has_stored_its_copy ? std::optional(sim::BucketOutcome::kDenied) : std::nullopt;
+  });
+  EXPECT_THAT(site.WhyNotRestored(), HasSubstr("run it again"));
+  bucket->Intercept({});
+  EXPECT_EQ(site.Restore().damaged_partition_count(), damaged);
+}
+
 }  // namespace
 }  // namespace weir::cluster

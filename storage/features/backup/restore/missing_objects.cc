@@ -71,7 +71,9 @@ host::Task<Result<MissingOffsets>> FindMissingOffsets(host::Host host, const Bac
     }
   }
   for (const auto& [id, cut] : backup.cuts) {
-    if (cut.lost_tail != OffsetRange()) AddRange(missing[id], cut.lost_tail);
+    if (id.topic == topic.value_or(id.topic) && cut.lost_tail != OffsetRange() &&
+        RestoredLog(backup, id) != nullptr)
+      AddRange(missing[id], cut.lost_tail);
   }
   co_return missing;
 }

@@ -147,6 +147,8 @@ node::v1::LogCut EncodeCut(const PartitionId& id, const LogCut& cut) {
   out.set_missing_count(cut.missing_count);
   out.set_misses_transactions(cut.misses_transactions);
   out.set_is_unavailable(cut.is_unavailable);
+  out.set_lost_tail_start(cut.lost_tail.start.value());
+  out.set_lost_tail_end(cut.lost_tail.end.value());
   return out;
 }
 
@@ -155,7 +157,8 @@ Result<LogCut> DecodeCut(const node::v1::LogCut& stored) {
              .open_transaction_count = stored.open_transaction_count(),
              .missing_count = stored.missing_count(),
              .misses_transactions = stored.misses_transactions(),
-             .is_unavailable = stored.is_unavailable()};
+             .is_unavailable = stored.is_unavailable(),
+             .lost_tail = {Offset(stored.lost_tail_start()), Offset(stored.lost_tail_end())}};
   if (stored.tail().empty()) return cut;
   auto tail = DecodeManifest(stored.tail());
   if (!tail) return std::unexpected(tail.error());

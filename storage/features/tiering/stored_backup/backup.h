@@ -84,7 +84,7 @@ struct LogCut {
   bool misses_transactions = false;
   // It had no working leader, so it is not known how many offsets it lacks.
   bool is_unavailable = false;
-  // A restore has left out this tail, because it is missing or corrupt. That is not stored.
+  // A restore has left out this tail, because it is missing or corrupt.
   OffsetRange lost_tail = {};
 
   bool is_short() const { return missing_count > 0 || is_unavailable; }
