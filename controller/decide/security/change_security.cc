@@ -8,6 +8,7 @@
 #include "common/metadata/features.h"
 #include "controller/decide/security/changes.h"
 #include "controller/decide/security/decisions.h"
+#include "controller/decide/security/removed_copies.h"
 
 namespace weir::decide {
 
@@ -38,6 +39,7 @@ Decision Decide(const metadata::Image& tip, const ChangeSecurity& command, Now n
       },
       command.change);
   if (!answer) return {std::nullopt, std::move(answer)};
+  ForgetRemovedCopies(tip.security, draft);
   CHECK(!draft.exceeds_bytes()) << "the limits keep a change within one entry";
   return std::move(draft).Finish(*std::move(answer));
 }
