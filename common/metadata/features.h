@@ -47,9 +47,12 @@ inline constexpr int32_t kSchemaContextsLevel = 14;
 // From this one on a topic can prefer racks for its leaders, and mirrors copy roles and quotas. An
 // earlier controller would ignore the racks, and forget what a mirror has copied.
 inline constexpr int32_t kRacksLevel = 15;
+// From this one on a mirror remembers what its source has copied from this cluster. An earlier
+// controller would forget that.
+inline constexpr int32_t kMirrorEchoesLevel = 16;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kRacksLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kMirrorEchoesLevel}};
   return supported;
 }
 

@@ -33,9 +33,13 @@ struct Mirror {
   bool is_finished = false;
   // Fingerprints of the ACLs that it created, which are the only ones that it deletes. Ascending.
   std::vector<uint64_t> copied_acls = {};
-  // The same for roles and their members, and for the values of quotas.
+  // The same for roles, members and quota values, including those that both clusters already had.
   std::vector<uint64_t> copied_members = {};
   std::vector<uint64_t> copied_quotas = {};
+  // Fingerprints of what the source once copied from this cluster, and still has. The source
+  // forgets their origin when its own mirror ends. The first list includes roles and members.
+  std::vector<uint64_t> acl_echoes = {};
+  std::vector<uint64_t> quota_echoes = {};
   bool operator==(const Mirror&) const = default;
 };
 

@@ -21,6 +21,8 @@ v1::Record ToRecord(const Mirror& mirror) {
   out.mutable_copied_acls()->Add(mirror.copied_acls.begin(), mirror.copied_acls.end());
   out.mutable_copied_members()->Add(mirror.copied_members.begin(), mirror.copied_members.end());
   out.mutable_copied_quotas()->Add(mirror.copied_quotas.begin(), mirror.copied_quotas.end());
+  out.mutable_acl_echoes()->Add(mirror.acl_echoes.begin(), mirror.acl_echoes.end());
+  out.mutable_quota_echoes()->Add(mirror.quota_echoes.begin(), mirror.quota_echoes.end());
   return record;
 }
 
@@ -73,7 +75,9 @@ Mirror FromRecord(const v1::MirroringRecord::Mirror& record) {
           .is_finished = record.finished(),
           .copied_acls = {record.copied_acls().begin(), record.copied_acls().end()},
           .copied_members = {record.copied_members().begin(), record.copied_members().end()},
-          .copied_quotas = {record.copied_quotas().begin(), record.copied_quotas().end()}};
+          .copied_quotas = {record.copied_quotas().begin(), record.copied_quotas().end()},
+          .acl_echoes = {record.acl_echoes().begin(), record.acl_echoes().end()},
+          .quota_echoes = {record.quota_echoes().begin(), record.quota_echoes().end()}};
 }
 
 MirroredTopic FromRecord(const v1::MirroringRecord::Topic& record) {

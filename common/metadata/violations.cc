@@ -231,8 +231,8 @@ class Inspection {
     Expect(image_.mirrors.empty() || (level != nullptr && *level >= kMirroringLevel),
            "there are mirrors below level ", kMirroringLevel);
     for (const auto& [name, mirror] : image_.mirrors) {
-      for (const auto* copied :
-           {&mirror.copied_acls, &mirror.copied_members, &mirror.copied_quotas}) {
+      for (const auto* copied : {&mirror.copied_acls, &mirror.copied_members, &mirror.copied_quotas,
+                                 &mirror.acl_echoes, &mirror.quota_echoes}) {
         Expect(std::ranges::adjacent_find(*copied, std::ranges::greater_equal()) == copied->end(),
                "the fingerprints of mirror ", name, " do not ascend");
       }

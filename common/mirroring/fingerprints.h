@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a mirror remembers which ACLs, role members and quotas it has created. Pure.
+// How a mirror remembers which ACLs, role members and quotas follow its source. Pure.
 #pragma once
 
 #include <cstdint>

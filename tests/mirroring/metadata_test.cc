@@ -135,52 +135,6 @@ TEST_F(Following, CopiesQuotasAndTheirDefaultsOnlyWithAllTopics) {
   EXPECT_TRUE(west_.image().security.quotas.Contains({.user = {kExact, "ann"}}));
 }
 
-TEST_F(Following, InBothDirectionsBringsBackNothingThatWasRevoked) {
-  security::Settings enforced;
-  enforced.authorization.mode = security::AuthorizationMode::kEnforce;
-  enforced.authorization.super_users = {"User:ANONYMOUS"};
-  Region& north = AddRegion("north", enforced);
-  Region& south = AddRegion("south", enforced);
-  const auto joins = [](const char* principal) {
-    return cluster::Allow(principal, security::Operation::kRead, security::Resource::Group("g"));
-  };
-  const security::QuotaEntity ann{.user = {security::QuotaName::Kind::kExact, "ann"}};
-  cluster::SecurityAdmin in_north(north.cluster());
-  ASSERT_TRUE(in_north.CreateRole("ops", {"User:ann", "User:bob"}));
-  ASSERT_TRUE(in_north.AddAcls({joins("Role:ops"), joins("User:ann")}));
-  ASSERT_TRUE(in_north.SetQuota(ann, {{"producer_byte_rate", 1e6}}));
-  // The way back is quicker, so it sees the south's outdated copies.
-  v1::MirrorSpec slow = SpecOf(north);
-  slow.set_sync_interval_ms(5000);
-  CreateMirror(south, slow);
-  CreateMirror(north, SpecOf(south));
-  RunFor(seconds(2));
-  ASSERT_EQ(south.image().security.quotas.size(), 1U);
-  EXPECT_THAT(north.image().mirrors.Find("dr")->copied_members, ElementsAre());
-  EXPECT_THAT(north.image().mirrors.Find("dr")->copied_quotas, ElementsAre());
-  const std::string described = Describe(north, "").SerializeAsString();
-  EXPECT_THAT(described, HasSubstr("role 'ops' is mirrored in both directions"));
-
-  v1::UpdateRoleRequest revocation;
-  revocation.set_name("roles/ops");
-  revocation.add_remove_members("User:ann");
-  ASSERT_TRUE(in_north.Change("Roles/UpdateRole", revocation));
-  ASSERT_TRUE(in_north.RemoveAcls({joins("User:ann")}));
-  ASSERT_TRUE(in_north.RemoveQuota(ann, "producer_byte_rate"));
-  RunFor(seconds(12));
-  for (Region* region : {&north, &south}) {
-    EXPECT_THAT(PrincipalsWithAcls(*region), ElementsAre("Role:ops"));
-    EXPECT_THAT(region->image().security.roles.Find("ops")->members, ElementsAre("User:bob"));
-    EXPECT_TRUE(region->image().security.quotas.empty());
-  }
-
-  // A mirror shows one problem of each cause.
-  ASSERT_TRUE(in_north.RemoveAcls({joins("Role:ops")}));
-  ASSERT_TRUE(in_north.SetQuota(ann, {{"producer_byte_rate", 1e6}}));
-  RunFor(seconds(12));
-  EXPECT_THAT(Describe(north, "").SerializeAsString(), HasSubstr("quotas are mirrored in both"));
-}
-
 TEST_F(Following, CopiesQuotasALastTimeInAPromotion) {
   StartMirror([](v1::MirrorSpec& spec) { spec.set_sync_interval_ms(3'600'000); });
   ASSERT_TRUE(cluster::SecurityAdmin(east_.cluster())

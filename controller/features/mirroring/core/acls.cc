@@ -166,6 +166,8 @@ Answer<void> FollowAcls(MirrorDraft& draft, const AclsByFingerprint& wanted) {
 // A DENY must find its role's members when it arrives, and keep them until it is gone.
 Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
   if (draft.mirror().is_paused || draft.has_ended()) return {};
+  RETURN_IF_ERROR(StoreEchoes(draft, &metadata::Mirror::acl_echoes,
+                              {source.echoes().begin(), source.echoes().end()}));
   const AclsByFingerprint wanted = CopyableAcls(draft, source);
   RETURN_IF_ERROR(FollowRoles(draft, source, wanted));
   RETURN_IF_ERROR(FollowAcls(draft, wanted));

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
+#include <vector>
 
 #include "controller/features/mirroring/core/mirror_draft.h"
 #include "proto/node/mirror_changes.pb.h"
@@ -18,6 +20,8 @@ Answer<void> HoldTopics(MirrorDraft& draft, const MirrorRequest::Topics& source,
 
 Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source);
 Answer<void> SyncQuotas(MirrorDraft& draft, const MirrorRequest::Quotas& source);
+Answer<void> StoreEchoes(MirrorDraft& draft, std::vector<uint64_t> metadata::Mirror::* list,
+                         const std::set<uint64_t>& echoes);
 
 Answer<void> SetPhase(MirrorDraft& draft, const MirrorRequest::Phase& change);
 Answer<void> FinishPromotion(MirrorDraft& draft, const MirrorRequest::Promotion& promotion);

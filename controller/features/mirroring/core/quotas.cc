@@ -69,6 +69,8 @@ Answer<void> SyncQuotas(MirrorDraft& draft, const MirrorRequest::Quotas& source)
   if (draft.mirror().is_paused || draft.has_ended()) return {};
   auto wanted = QuotasIn(source);
   if (!wanted) return std::unexpected(wanted.error());
+  RETURN_IF_ERROR(StoreEchoes(draft, &metadata::Mirror::quota_echoes,
+                              {source.echoes().begin(), source.echoes().end()}));
   return draft.AddStep([&](Draft& step) {
     AddQuotaChanges(draft, step,
                     mirror::PlanQuotas(*std::move(wanted), draft.mirror(), draft.image().security));

@@ -7,18 +7,24 @@
 namespace weir::decide {
 namespace {
 
+int32_t LevelOf(const metadata::Mirror& mirror) {
+  if (!mirror.acl_echoes.empty() || !mirror.quota_echoes.empty())
+    return metadata::kMirrorEchoesLevel;
+  return mirror.copied_members.empty() && mirror.copied_quotas.empty() ? metadata::kMirroringLevel
+                                                                       : metadata::kRacksLevel;
+}
+
 Answer<void> RestoreMirror(Restoration& entry, metadata::Mirror mirror) {
   const metadata::Image& image = entry.image();
-  const int32_t level = mirror.copied_members.empty() && mirror.copied_quotas.empty()
-                            ? metadata::kMirroringLevel
-                            : metadata::kRacksLevel;
-  if (auto allowed = metadata::RequireLevel(image, level, "its mirrors"); !allowed) {
+  if (auto allowed = metadata::RequireLevel(image, LevelOf(mirror), "its mirrors"); !allowed) {
     return RefuseRecord(allowed.error().message);
   }
   if (image.mirrors.Contains(mirror.name)) return {};
   if (!metadata::ValidateTopicName(mirror.name) || mirror.copied_acls.size() > kMirrorAclsMax ||
       mirror.copied_members.size() > kMirrorMembersMax ||
       mirror.copied_quotas.size() > kMirrorQuotasMax ||
+      mirror.acl_echoes.size() > kMirrorEchoesMax ||
+      mirror.quota_echoes.size() > kMirrorEchoesMax ||
       mirror.spec.size() > kMirrorDefinitionBytesMax ||
       mirror.source_cluster_id.size() > kWordBytesMax) {
     return RefuseRecord("it has a mirror that is too large, or has an invalid name");

@@ -58,16 +58,16 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
     if (was_mirrored && !image.IsMirrored(id) && CopiesTopic(link.spec, name))
       promoted.insert(name);
   }
-  const metadata::Mirror* mirror = image.mirrors.Find(link.name);
-  const auto members = mirror != nullptr ? mirror->copied_members : std::vector<uint64_t>();
+  const metadata::Mirror* stored = image.mirrors.Find(link.name);
   auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
-                 copied, promoted, here = image.security, members] {
-    SourceAcls acls = WithoutPromoted(FilterAcls(WithoutStaleEchoes(all, here), spec, topics, here),
-                                      copied, promoted, here);
+                 copied, promoted, here = image.security,
+                 mirror = stored != nullptr ? *stored : metadata::Mirror()] {
+    SourceAcls acls = WithoutStaleEchoes(all, spec, topics, mirror, here);
+    acls = WithoutPromoted(FilterAcls(std::move(acls), spec, topics, here), copied, promoted, here);
     for (const security::Acl& acl : all.copied) {
       if (here.acls.Contains(acl)) acls.shared.push_back(acl);
     }
-    return WithNamedRoles(std::move(acls), members, here);
+    return WithNamedRoles(std::move(acls), mirror.copied_members, here);
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }

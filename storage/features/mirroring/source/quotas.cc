@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/features/mirroring/source/quotas.h"
 
+#include "common/host/work.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
 
@@ -18,7 +19,12 @@ host::Task<Answer<SourceQuotas>> ReadSourceQuotas(Link link) {
   const kafka::DescribeClientQuotasRequest all{.weir_mirror_cluster = own_cluster};
   const auto response = co_await (*connection)->Call<kafka::DescribeClientQuotasApi>(all);
   if (!response) co_return std::unexpected(response.error());
-  co_return QuotasIn(response->message, link.spec, link.core->image().security);
+  const metadata::Mirror* stored = link.mirror();
+  auto filter = [all = QuotasIn(response->message, link.spec), here = link.core->image().security,
+                 mirror = stored != nullptr ? *stored : metadata::Mirror()] {
+    return WithoutStaleEchoes(all, mirror, here);
+  };
+  co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }
 
 }  // namespace weir::mirror

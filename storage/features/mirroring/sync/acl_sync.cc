@@ -40,7 +40,7 @@ bool HasMembers(const security::State& here, const std::string& name, const secu
 }
 
 // Echoes are this cluster's own, and must not become the mirror's.
-std::map<std::string, security::Role> FollowedRoles(SourceAcls& source,
+std::map<std::string, security::Role> FollowedRoles(const SourceAcls& source,
                                                     const metadata::Mirror* mirror) {
   if (!source.roles || mirror == nullptr) return {};
   std::map<std::string, security::Role> followed;
@@ -51,23 +51,21 @@ std::map<std::string, security::Role> FollowedRoles(SourceAcls& source,
       return source.echoes.contains(fingerprint) &&
              !std::ranges::binary_search(mirror->copied_members, fingerprint);
     };
-    if (std::erase_if(role.members, is_own) > 0) {
-      source.refused.push_back("role " + security::Quoted(name) +
-                               " is mirrored in both directions, so the source would take it over "
-                               "when its own mirror ends: filter its ACLs out of one mirror");
-    }
+    std::erase_if(role.members, is_own);
     if (!role.members.empty() || !is_own("")) followed.emplace(name, std::move(role));
   }
   return followed;
 }
 
 node::v1::ChangeMirrorRequest AclChangeOf(const std::vector<security::Acl>& acls,
-                                          const std::map<std::string, security::Role>& roles) {
+                                          const std::map<std::string, security::Role>& roles,
+                                          const std::set<uint64_t>& echoes) {
   node::v1::ChangeMirrorRequest request;
   auto& sync = *request.mutable_sync_acls();
   for (const security::Acl& acl : acls) *sync.add_acls() = metadata::ToRecord(acl).security().acl();
   for (const auto& [name, role] : roles)
     *sync.add_roles() = metadata::ToRecord(name, role).security().role();
+  sync.mutable_echoes()->Add(echoes.begin(), echoes.end());
   return request;
 }
 
@@ -84,10 +82,12 @@ host::Task<RoundResult> AclSync::Follow() {
   if (!IsStored(wanted)) {
     sent_.reset();
     const Answer<Omissions> omissions =
-        co_await SubmitChange(&scope_, AclChangeOf(wanted.acls, wanted.roles));
+        co_await SubmitChange(&scope_, AclChangeOf(wanted.acls, wanted.roles, wanted.echoes));
     if (!omissions) co_return RoundResult::Failed(ControllerProblem(omissions.error()));
     for (const auto& omission : *omissions) source->refused.push_back(omission.message());
     if (omissions->empty()) sent_ = wanted;
+    if (const auto* stored = scope_.link().mirror())
+      copied_member_count_ = stored->copied_members.size();
   }
   RoundResult result;
   for (const security::Acl& acl : source->copied) {
@@ -101,6 +101,8 @@ host::Task<RoundResult> AclSync::Follow() {
 
 AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
   Wanted wanted{source.copied};
+  if (metadata::RequireLevel(scope_.image(), metadata::kMirrorEchoesLevel, ""))
+    wanted.echoes = source.echoes;
   if (!metadata::RequireLevel(scope_.image(), metadata::kRacksLevel, "")) return wanted;
   const security::Authorizer& authorizer = scope_.core()->access->authorizer();
   for (const auto& [name, role] : FollowedRoles(source, scope_.link().mirror())) {
@@ -119,8 +121,10 @@ AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
 bool AclSync::IsStored(const Wanted& wanted) const {
   const metadata::Mirror* mirror = scope_.link().mirror();
   const security::State& here = scope_.image().security;
-  const bool owns_none = mirror != nullptr && mirror->copied_acls.empty() &&
-                         mirror->copied_members.empty() && wanted.roles.empty();
+  if (mirror == nullptr || mirror->copied_members.size() != copied_member_count_) return false;
+  const bool owns_none = mirror->copied_acls.empty() && mirror->copied_members.empty() &&
+                         wanted.roles.empty() &&
+                         std::ranges::equal(mirror->acl_echoes, wanted.echoes);
   const auto has_acl = [&](const auto& acl) { return here.acls.Contains(acl); };
   const auto has_role = [&](const auto& role) { return HasMembers(here, role.first, role.second); };
   return (owns_none || sent_ == wanted) && std::ranges::all_of(wanted.acls, has_acl) &&

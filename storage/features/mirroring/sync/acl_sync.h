@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes the ACLs for topics, groups and transactional ids, and their roles, follow the source's.
-// The controller deletes only those that the mirror has created. One strand.
+// The controller deletes only those in the mirror's record. One strand.
 #pragma once
 
 #include <optional>
 #include <vector>
 
+#include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include "common/security/acl.h"
 #include "storage/features/mirroring/account/core/source_snapshot.h"
@@ -26,6 +28,7 @@ class AclSync {
   struct Wanted {
     std::vector<security::Acl> acls;
     std::map<std::string, security::Role> roles = {};
+    std::set<uint64_t> echoes = {};
     bool operator==(const Wanted&) const = default;
   };
 
@@ -37,6 +40,8 @@ class AclSync {
   SourceSnapshot& snapshot_;
   // What the controller was last sent.
   std::optional<Wanted> sent_;
+  // The mirror's record shrinks when a member is removed here, even if it is added again.
+  size_t copied_member_count_ = 0;
 };
 
 }  // namespace weir::mirror

@@ -2,10 +2,13 @@
 #include "storage/features/mirroring/sync/quota_sync.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
+#include "common/base/concat.h"
 #include "common/host/work.h"
 #include "common/metadata/security_records.h"
+#include "storage/features/mirroring/source/core/echoes.h"
 #include "storage/features/mirroring/source/quotas.h"
 #include "storage/features/mirroring/sync/calls.h"
 
@@ -18,11 +21,13 @@ Problem OmittedQuotasProblem(const Link& link, std::string reason) {
       "correct that, or stop copying quotas with weir mirror update " + link.name + " --no-quotas"};
 }
 
-node::v1::ChangeMirrorRequest QuotaChangeOf(const Quotas& quotas) {
+node::v1::ChangeMirrorRequest QuotaChangeOf(const Quotas& quotas,
+                                            const std::set<uint64_t>& echoes) {
   node::v1::ChangeMirrorRequest request;
   auto& sync = *request.mutable_sync_quotas();
   for (const auto& [entity, values] : quotas)
     *sync.add_quotas() = metadata::ToRecord(entity, values).security().quota();
+  sync.mutable_echoes()->Add(echoes.begin(), echoes.end());
   return request;
 }
 
@@ -46,19 +51,19 @@ host::Task<RoundResult> FollowQuotas(const Scope* scope, SourceSnapshot* snapsho
   RoundResult result;
   const metadata::Mirror* mirror = link.mirror();
   // A login that was never allowed to read quotas is no reason for an alert.
-  if (mirror == nullptr || (source->copied.empty() && mirror->copied_quotas.empty()))
-    co_return result;
+  if (mirror == nullptr || (!source->is_listed && mirror->copied_quotas.empty())) co_return result;
   if (!source->is_listed)
     co_return RoundResult::Failed(OmittedQuotasProblem(link, source->left_out.at("")));
-  const Quotas followed = FollowedQuotas(*source, *mirror);
-  if (followed != source->copied) {
+  if (const auto& entity = source->removed_here) {
     result.problems.emplace(
-        "", OmittedQuotasProblem(link,
-                                 "quotas are mirrored in both directions, so the source would take "
-                                 "over this cluster's when its own mirror ends"));
+        "", OmittedQuotasProblem(
+                link, Concat("a quota of ", *entity, " is not copied, because ", kRemovedHere)));
   }
-  if (!co_await scope->Wait(AreQuotasStored(scope->core(), followed, *mirror))) {
-    const Answer<Omissions> omissions = co_await SubmitChange(scope, QuotaChangeOf(followed));
+  const Quotas followed = FollowedQuotas(*source, *mirror);
+  if (!std::ranges::equal(source->echoes, mirror->quota_echoes) ||
+      !co_await scope->Wait(AreQuotasStored(scope->core(), followed, *mirror))) {
+    const Answer<Omissions> omissions =
+        co_await SubmitChange(scope, QuotaChangeOf(followed, source->echoes));
     if (!omissions) co_return RoundResult::Failed(ControllerProblem(omissions.error()));
     for (const auto& omission : *omissions)
       result.problems.emplace("", OmittedQuotasProblem(link, omission.message()));

@@ -3,11 +3,15 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
+#include "common/security/admin/names.h"
 #include "storage/features/mirroring/core/filters.h"
+#include "storage/features/mirroring/source/core/echoes.h"
 
 namespace weir::mirror {
 namespace {
@@ -162,16 +166,44 @@ SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copie
   return source;
 }
 
-SourceAcls WithoutStaleEchoes(SourceAcls source, const security::State& here) {
-  if (source.echoes.empty() || !source.roles) return source;
+SourceAcls WithoutStaleEchoes(SourceAcls source, const admin::v1::MirrorSpec& spec,
+                              const std::set<std::string>& topics, const metadata::Mirror& mirror,
+                              const security::State& here) {
+  if (!source.roles) return source;
+  const std::set<uint64_t> reported = std::exchange(source.echoes, {});
+  const auto note_echo = [&](uint64_t fingerprint, bool exists_here) {
+    if (reported.contains(fingerprint) || IsUnreportedEcho(mirror, fingerprint, exists_here))
+      source.echoes.insert(fingerprint);
+  };
+  const auto is_stale = [&](uint64_t fingerprint, bool exists_here) {
+    note_echo(fingerprint, exists_here);
+    return !exists_here && source.echoes.contains(fingerprint);
+  };
+  const auto report = [&](uint64_t fingerprint, const std::string& what) {
+    if (!reported.contains(fingerprint) && source.refused.size() < kRefusedAclsMax)
+      source.refused.push_back(Concat(what, " is not copied, because ", kRemovedHere));
+  };
+  AclConfiner confiner(spec, topics);
+  std::set<std::optional<std::string>> named_roles;
   std::erase_if(source.copied, [&](const Acl& acl) {
-    return !here.acls.Contains(acl) && source.echoes.contains(AclFingerprintOf(acl));
+    if (confiner.Apply(acl).parts.empty()) return false;
+    named_roles.insert(RoleOf(acl));
+    const uint64_t fingerprint = AclFingerprintOf(acl);
+    if (!is_stale(fingerprint, here.acls.Contains(acl))) return false;
+    report(fingerprint, "the ACL " + TextOf(acl));
+    return true;
   });
   for (auto& [name, role] : *source.roles) {
     const security::Role* own = here.roles.Find(name);
+    note_echo(MemberFingerprintOf(name, ""), own != nullptr);
     std::erase_if(role.members, [&](const std::string& member) {
-      return (own == nullptr || !std::ranges::binary_search(own->members, member)) &&
-             source.echoes.contains(MemberFingerprintOf(name, member));
+      const uint64_t fingerprint = MemberFingerprintOf(name, member);
+      if (!is_stale(fingerprint,
+                    own != nullptr && std::ranges::binary_search(own->members, member)))
+        return false;
+      if (named_roles.contains(name))
+        report(fingerprint, Concat(security::Quoted(member), " in role ", security::Quoted(name)));
+      return true;
     });
   }
   return source;

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "common/metadata/mirror.h"
 #include "common/security/state.h"
 #include "proto/admin/mirrors.pb.h"
 #include "storage/features/mirroring/source/core/responses.h"
@@ -27,8 +28,11 @@ SourceAcls FilterAcls(SourceAcls source, const admin::v1::MirrorSpec& spec,
 SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copied,
                            const std::set<std::string>& promoted, const security::State& here);
 
-// Leaves out what the source has copied from this cluster, and this cluster has removed since.
-SourceAcls WithoutStaleEchoes(SourceAcls source, const security::State& here);
+// Leaves out the echoes that this cluster has removed, and reports those that no mirror will remove
+// at the source. The result's `echoes` are the ones to remember.
+SourceAcls WithoutStaleEchoes(SourceAcls source, const admin::v1::MirrorSpec& spec,
+                              const std::set<std::string>& topics, const metadata::Mirror& mirror,
+                              const security::State& here);
 
 // Keeps the roles that the copied ACLs name, and those that have an ACL and `copied_members` here.
 // One that the source lacks has no members.

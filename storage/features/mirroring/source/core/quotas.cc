@@ -7,6 +7,7 @@
 #include "common/mirroring/fingerprints.h"
 #include "common/security/admin/names.h"
 #include "common/security/admin/quota_keys.h"
+#include "storage/features/mirroring/source/core/echoes.h"
 #include "storage/features/mirroring/source/core/responses.h"
 
 namespace weir::mirror {
@@ -46,13 +47,11 @@ void AddValues(const security::QuotaEntity& entity, const QuotaEntry& entry, Sou
 }
 
 template <class Keeps>
-Quotas WithoutEchoesUnless(const SourceQuotas& source, Keeps keeps) {
-  if (source.echoes.empty()) return source.copied;
+Quotas ValuesThat(const Quotas& quotas, Keeps keeps) {
   Quotas kept;
-  for (const auto& [entity, values] : source.copied) {
+  for (const auto& [entity, values] : quotas) {
     for (const auto& each : values) {
-      const uint64_t fingerprint = QuotaFingerprintOf(entity, each.first, each.second);
-      if (!source.echoes.contains(fingerprint) || keeps(entity, each, fingerprint))
+      if (keeps(entity, each, QuotaFingerprintOf(entity, each.first, each.second)))
         kept[entity].insert(each);
     }
   }
@@ -66,7 +65,7 @@ SourceQuotas UnlistedQuotas(std::string reason) {
 }
 
 SourceQuotas QuotasIn(const kafka::DescribeClientQuotasResponse& response,
-                      const admin::v1::MirrorSpec& spec, const security::State& here) {
+                      const admin::v1::MirrorSpec& spec) {
   const ErrorCode code{response.error_code};
   if (code == ErrorCode::kClusterAuthorizationFailed)
     return UnlistedQuotas(
@@ -88,17 +87,33 @@ SourceQuotas QuotasIn(const kafka::DescribeClientQuotasResponse& response,
     }
   }
   quotas.echoes.insert(response.weir_echoes.begin(), response.weir_echoes.end());
-  // An echo that this cluster lacks is of a value that was changed or removed here.
-  quotas.copied = WithoutEchoesUnless(quotas, [&](const auto& entity, const auto& value, uint64_t) {
-    const security::QuotaValues* own = here.quotas.Find(entity);
-    return own != nullptr && std::ranges::count(*own, value) > 0;
-  });
   return quotas;
 }
 
+SourceQuotas WithoutStaleEchoes(SourceQuotas source, const metadata::Mirror& mirror,
+                                const security::State& here) {
+  const std::set<uint64_t> reported = std::exchange(source.echoes, {});
+  source.copied =
+      ValuesThat(source.copied, [&](const auto& entity, const auto& value, uint64_t fingerprint) {
+        const security::QuotaValues* own = here.quotas.Find(entity);
+        const bool exists_here = own != nullptr && std::ranges::count(*own, value) > 0;
+        const bool is_reported = reported.contains(fingerprint);
+        if (!is_reported && !IsUnreportedEcho(mirror, fingerprint, exists_here)) return true;
+        source.echoes.insert(fingerprint);
+        if (!is_reported && (own == nullptr || !own->contains(value.first))) {
+          source.removed_here = TextOf(entity);
+          source.left_out[TextOf(entity)] = kRemovedHere;
+        }
+        return exists_here;
+      });
+  return source;
+}
+
 Quotas FollowedQuotas(const SourceQuotas& source, const metadata::Mirror& mirror) {
-  return WithoutEchoesUnless(source, [&](const auto&, const auto&, uint64_t fingerprint) {
-    return std::ranges::binary_search(mirror.copied_quotas, fingerprint);
+  if (source.echoes.empty()) return source.copied;
+  return ValuesThat(source.copied, [&](const auto&, const auto&, uint64_t fingerprint) {
+    return !source.echoes.contains(fingerprint) ||
+           std::ranges::binary_search(mirror.copied_quotas, fingerprint);
   });
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include "common/base/error_code.h"
@@ -21,11 +22,18 @@ struct SourceQuotas {
   std::map<std::string, std::string> left_out = {};
   // Fingerprints of what the source has copied from this cluster.
   std::set<uint64_t> echoes = {};
+  // An entity with an echo that this cluster has removed, and that no mirror removes at the source.
+  std::optional<std::string> removed_here = {};
 };
 
 SourceQuotas UnlistedQuotas(std::string reason);
 SourceQuotas QuotasIn(const kafka::DescribeClientQuotasResponse& response,
-                      const admin::v1::MirrorSpec& spec, const security::State& here);
+                      const admin::v1::MirrorSpec& spec);
+
+// Leaves out the echoes that this cluster has changed or removed. The result's `echoes` are the
+// ones to remember.
+SourceQuotas WithoutStaleEchoes(SourceQuotas source, const metadata::Mirror& mirror,
+                                const security::State& here);
 
 // Without the echoes, which are this cluster's own and must not become the mirror's.
 Quotas FollowedQuotas(const SourceQuotas& source, const metadata::Mirror& mirror);
