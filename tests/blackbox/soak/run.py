@@ -40,7 +40,9 @@ class RackProcesses(Processes):
     listeners = (*Processes.listeners, "schema_registry")
 
     def flags(self, name: str) -> list[str]:
-        return super().flags(name) + ([f"--rack={name}"] if name in self.nodes else [])
+        # At this load the default cache would take hours to fill, and look like a leak.
+        of_node = [f"--rack={name}", "--remote_cache_mib=4"]
+        return super().flags(name) + (of_node if name in self.nodes else [])
 
 
 def kill(run: Deployment) -> None:
