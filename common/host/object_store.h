@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The objects under one prefix of an S3-compatible bucket. All calls come from one strand, and each
+// The objects under one prefix of a bucket or container. All calls come from one strand, and each
 // completes exactly once by a callback on that strand, never within the call.
 //
 // Every call has a deadline, and has retried what is worth retrying before it fails. A write that
