@@ -9,8 +9,8 @@ namespace {
 
 using std::chrono::seconds;
 using testing::HasSubstr;
-using testing::IsEmpty;
 using testing::Not;
+using testing::SizeIs;
 
 class BothDirections : public MirrorTest {
  protected:
@@ -94,7 +94,7 @@ TEST_F(BothDirections, ARevocationReachesBothClusters) {
   Revoke(north_, "ann");
   ExpectRights(north_, "ann", {});
   ExpectRights(south_, "ann", {});
-  EXPECT_THAT(north_.image().mirrors.Find("dr")->quota_echoes, IsEmpty());
+  EXPECT_THAT(north_.image().mirrors.Find("dr")->quota_echoes, SizeIs(1));
 }
 
 TEST_F(BothDirections, ARevocationHoldsAfterTheOtherMirrorHasEnded) {
@@ -111,17 +111,32 @@ TEST_F(BothDirections, ARevocationHoldsAfterTheOtherMirrorHasEnded) {
   ExpectRights(north_, "ann", all_);
 }
 
-TEST_F(BothDirections, OriginalsOutliveTheirCopiesAlsoIfNoneWasReported) {
+TEST_F(BothDirections, CopiesThatWereNeverReportedNeitherReturnNorTakeTheirOriginals) {
+  Revoke(north_, "ann");
+  ExpectRights(south_, "ann", {});
   Pause(north_);
-  Grant(north_, "eve");
-  ExpectRights(south_, "eve", all_);
+  for (const char* user : {"eve", "joe"}) Grant(north_, user);
+  ExpectRights(south_, "joe", all_);
   Delete(south_);
+  Revoke(north_, "joe");
   Resume(north_);
-  RunFor(seconds(5));
-  for (const char* user : {"ann", "eve"}) {
-    Revoke(south_, user);
-    ExpectRights(north_, user, all_);
-  }
+  ExpectRights(north_, "joe", {});
+  Revoke(south_, "eve");
+  ExpectRights(north_, "eve", all_);
+}
+
+TEST_F(BothDirections, ANewMirrorThatFailsBackFollowsRevocations) {
+  Delete(north_);
+  north_.CreateTopic(kOrders);
+  north_.Write(kOrders, {"a"});
+  AwaitCopy(north_, south_);
+  FailOver(south_);
+  AwaitWritable(south_);
+  CreateMirror(north_, SpecOf(south_));
+  ASSERT_TRUE(FailBack(north_, 0));
+  ExpectRights(north_, "ann", all_);
+  Revoke(south_, "ann");
+  ExpectRights(north_, "ann", {});
 }
 
 TEST_F(BothDirections, APausedMirrorDoesNotClaimWhatIsCreatedAgain) {

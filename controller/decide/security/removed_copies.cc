@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "common/metadata/mirror_records.h"
 #include "common/mirroring/fingerprints.h"
@@ -56,8 +57,14 @@ void ForgetRemovedCopies(const security::State& before, Draft& draft) {
   if (removed.empty()) return;
   for (const auto& [name, stored] : mirrors) {
     metadata::Mirror mirror = stored;
+    std::set<uint64_t> originals = removed;
     for (auto* copied : {&mirror.copied_acls, &mirror.copied_members, &mirror.copied_quotas})
-      std::erase_if(*copied, [&](uint64_t each) { return removed.contains(each); });
+      std::erase_if(*copied, [&](uint64_t each) { return originals.erase(each) > 0; });
+    // The source may have copied them unseen. The next round drops those that it lacks.
+    for (auto* echoes : {&mirror.acl_echoes, &mirror.quota_echoes}) {
+      if (!echoes->empty() && !mirror.is_finished)
+        mirror::AddFingerprints(originals, mirror::kEchoesMax, *echoes);
+    }
     if (mirror == stored) continue;
     const metadata::v1::Record record = metadata::ToRecord(mirror);
     if (draft.HasRoomFor(record.ByteSizeLong())) draft.Add(record);

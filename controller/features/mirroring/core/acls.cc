@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/security_records.h"
 #include "common/mirroring/acls.h"
@@ -172,6 +173,16 @@ Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
   RETURN_IF_ERROR(FollowRoles(draft, source, wanted));
   RETURN_IF_ERROR(FollowAcls(draft, wanted));
   return RemoveUnusedRoles(draft, source);
+}
+
+Answer<void> Adopt(MirrorDraft& draft, const MirrorRequest::Adoption& shared) {
+  RETURN_IF_ERROR(
+      metadata::RequireLevel(draft.image(), metadata::kMirrorEchoesLevel, "adopted ACLs"));
+  metadata::Mirror mirror = draft.mirror();
+  mirror::AddFingerprints(shared.acls(), kMirrorAclsMax, mirror.copied_acls);
+  mirror::AddFingerprints(shared.members(), kMirrorMembersMax, mirror.copied_members);
+  draft.SetMirror(mirror);
+  return {};
 }
 
 }  // namespace weir::decide

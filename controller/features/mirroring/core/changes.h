@@ -19,6 +19,7 @@ void SyncTopics(MirrorDraft& draft, const MirrorRequest::Topics& source, uint64_
 Answer<void> HoldTopics(MirrorDraft& draft, const MirrorRequest::Topics& source, uint64_t seed);
 
 Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source);
+Answer<void> Adopt(MirrorDraft& draft, const MirrorRequest::Adoption& shared);
 Answer<void> SyncQuotas(MirrorDraft& draft, const MirrorRequest::Quotas& source);
 Answer<void> StoreEchoes(MirrorDraft& draft, std::vector<uint64_t> metadata::Mirror::* list,
                          const std::set<uint64_t>& echoes);

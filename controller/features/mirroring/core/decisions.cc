@@ -134,6 +134,8 @@ Answer<void> AddMirrorChange(MirrorDraft& draft, const MirrorRequest& request, u
       return SyncAcls(draft, request.sync_acls());
     case MirrorRequest::kSyncQuotas:
       return SyncQuotas(draft, request.sync_quotas());
+    case MirrorRequest::kAdopt:
+      return Adopt(draft, request.adopt());
     case MirrorRequest::kSetPhase:
       return SetPhase(draft, request.set_phase());
     case MirrorRequest::kFinishPromotion:

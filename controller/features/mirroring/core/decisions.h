@@ -17,7 +17,6 @@ inline constexpr size_t kMirrorAclsMax = 100'000;
 // Of role members, and of quota values. All fingerprints are in the mirror's one record.
 inline constexpr size_t kMirrorMembersMax = 20'000;
 inline constexpr size_t kMirrorQuotasMax = 20'000;
-inline constexpr size_t kMirrorEchoesMax = 10'000;
 // In one response.
 inline constexpr size_t kOmissionsMax = 1'000;
 

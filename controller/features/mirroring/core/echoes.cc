@@ -5,22 +5,22 @@
 #include "common/base/concat.h"
 #include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
+#include "common/mirroring/fingerprints.h"
 #include "controller/features/mirroring/core/changes.h"
-#include "controller/features/mirroring/core/decisions.h"
 
 namespace weir::decide {
 
 Answer<void> StoreEchoes(MirrorDraft& draft, std::vector<uint64_t> metadata::Mirror::* list,
                          const std::set<uint64_t>& echoes) {
   if (!metadata::RequireLevel(draft.image(), metadata::kMirrorEchoesLevel, "")) return {};
-  if (echoes.size() > kMirrorEchoesMax) {
-    draft.Omit("", Concat("the source has more than ", kMirrorEchoesMax,
+  if (echoes.size() > mirror::kEchoesMax) {
+    draft.Omit("", Concat("the source has more than ", mirror::kEchoesMax,
                           " entries from this cluster, and this mirror would copy some of them "
                           "back after the source's own mirror ends"));
   }
   metadata::Mirror mirror = draft.mirror();
   (mirror.*list).assign(echoes.begin(), echoes.end());
-  (mirror.*list).resize(std::min(echoes.size(), kMirrorEchoesMax));
+  (mirror.*list).resize(std::min(echoes.size(), mirror::kEchoesMax));
   if (mirror == draft.mirror()) return {};
   return draft.AddStep([&](Draft& step) {
     step.Add(metadata::ToRecord(mirror));

@@ -2,6 +2,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/topic_name.h"
+#include "common/mirroring/fingerprints.h"
 #include "controller/features/mirroring/core/decisions.h"
 
 namespace weir::decide {
@@ -23,8 +24,8 @@ Answer<void> RestoreMirror(Restoration& entry, metadata::Mirror mirror) {
   if (!metadata::ValidateTopicName(mirror.name) || mirror.copied_acls.size() > kMirrorAclsMax ||
       mirror.copied_members.size() > kMirrorMembersMax ||
       mirror.copied_quotas.size() > kMirrorQuotasMax ||
-      mirror.acl_echoes.size() > kMirrorEchoesMax ||
-      mirror.quota_echoes.size() > kMirrorEchoesMax ||
+      mirror.acl_echoes.size() > mirror::kEchoesMax ||
+      mirror.quota_echoes.size() > mirror::kEchoesMax ||
       mirror.spec.size() > kMirrorDefinitionBytesMax ||
       mirror.source_cluster_id.size() > kWordBytesMax) {
     return RefuseRecord("it has a mirror that is too large, or has an invalid name");

@@ -17,6 +17,7 @@
 #include "storage/features/mirroring/compare/failback_plan.h"
 #include "storage/features/mirroring/compare/methods.h"
 #include "storage/features/mirroring/compare/open_transactions.h"
+#include "storage/features/mirroring/compare/shared_rights.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/problem.h"
 #include "storage/features/mirroring/groups/local_groups.h"
@@ -204,8 +205,8 @@ class Failback {
     // The controller has reasons of its own to refuse a topic.
     if (ready) ready = co_await Hold(**source, /*validate_only=*/true);
     if (!ready) co_return std::unexpected(ready.error());
+    link.name = mirror_.name;
     if (!link.spec.source().schema_registry_url().empty()) {
-      link.name = mirror_.name;
       const Answer<int32_t> compared = co_await CompareSchemas(link, kFailbackTimeMax / 2);
       if (!compared) account_.LeftOut("schema", "", compared.error().message);
     }
@@ -217,11 +218,13 @@ class Failback {
     if (!ready) co_return std::unexpected(ready.error());
     const auto groups = co_await GroupsToRewind(&core_, *plan);
     if (!groups) co_return std::unexpected(groups.error());
+    const ChangeMirrorRequest::Adoption adoption = co_await PlanAdoption(link);
     const FailBackMirrorResponse preview = Describe(*plan, *groups);
     if (request_.validate_only() || topics_.empty()) co_return preview;
     ready = CheckLimit(preview);
     if (ready) ready = co_await CheckNoReaders(&core_, *plan);
     if (ready) ready = co_await Hold(**source, /*validate_only=*/false);
+    if (ready) ready = co_await Adopt(adoption);
     if (!ready) co_return std::unexpected(ready.error());
     co_return co_await TruncateWithRetries(client);
   }
@@ -277,6 +280,29 @@ class Failback {
       account_.LeftOut("topic", name, why);
       std::erase_if(topics_, [&](const FailbackTopic& topic) { return topic.name == name; });
     }
+    co_return Answer<void>();
+  }
+
+  host::Task<ChangeMirrorRequest::Adoption> PlanAdoption(Link link) {
+    std::set<std::string> names;
+    for (const FailbackTopic& topic : topics_) names.insert(topic.name);
+    const Answer<SharedRights> shared =
+        co_await ReadSharedRights(std::move(link), std::move(names));
+    if (!shared || shared->has_echoes) {
+      account_.LeftOut(
+          "acl", "",
+          "rights that were created here stay when the source revokes them, because " +
+              (shared ? "the clusters have mirrored each other" : shared.error().message));
+    }
+    co_return shared.value_or(SharedRights()).adoption;
+  }
+
+  AdminCall<void> Adopt(ChangeMirrorRequest::Adoption adoption) {
+    if (adoption.acls().empty() && adoption.members().empty()) co_return Answer<void>();
+    ChangeMirrorRequest change = ChangeOf(mirror_);
+    *change.mutable_adopt() = std::move(adoption);
+    const auto changed = co_await mirrors_.Change(std::move(change));
+    if (!changed) co_return std::unexpected(changed.error());
     co_return Answer<void>();
   }
 

@@ -19,7 +19,7 @@ host::Task<Answer<SourceQuotas>> ReadSourceQuotas(Link link) {
   const kafka::DescribeClientQuotasRequest all{.weir_mirror_cluster = own_cluster};
   const auto response = co_await (*connection)->Call<kafka::DescribeClientQuotasApi>(all);
   if (!response) co_return std::unexpected(response.error());
-  const metadata::Mirror* stored = link.mirror();
+  const metadata::Mirror* stored = link.core->image().mirrors.Find(link.name);
   auto filter = [all = QuotasIn(response->message, link.spec), here = link.core->image().security,
                  mirror = stored != nullptr ? *stored : metadata::Mirror()] {
     return WithoutStaleEchoes(all, mirror, here);

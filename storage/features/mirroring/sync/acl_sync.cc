@@ -122,9 +122,9 @@ bool AclSync::IsStored(const Wanted& wanted) const {
   const metadata::Mirror* mirror = scope_.link().mirror();
   const security::State& here = scope_.image().security;
   if (mirror == nullptr || mirror->copied_members.size() != copied_member_count_) return false;
-  const bool owns_none = mirror->copied_acls.empty() && mirror->copied_members.empty() &&
-                         wanted.roles.empty() &&
-                         std::ranges::equal(mirror->acl_echoes, wanted.echoes);
+  if (!std::ranges::equal(mirror->acl_echoes, wanted.echoes)) return false;
+  const bool owns_none =
+      mirror->copied_acls.empty() && mirror->copied_members.empty() && wanted.roles.empty();
   const auto has_acl = [&](const auto& acl) { return here.acls.Contains(acl); };
   const auto has_role = [&](const auto& role) { return HasMembers(here, role.first, role.second); };
   return (owns_none || sent_ == wanted) && std::ranges::all_of(wanted.acls, has_acl) &&

@@ -9,6 +9,7 @@
 #include <vector>
 #include "common/metadata/image.h"
 #include "common/metadata/mirror.h"
+#include "common/mirroring/fingerprints.h"
 
 namespace weir::kafka {
 
@@ -17,6 +18,7 @@ inline void AddEchoes(const metadata::Image& image, std::optional<std::string_vi
                       std::vector<int64_t>& echoes) {
   for (const auto& [name, mirror] : image.mirrors) {
     if (mirror.is_finished || mirror.source_cluster_id != cluster) continue;
+    echoes.push_back(mirror::kEchoOfMirror);
     for (const uint64_t fingerprint : mirror.*copied)
       echoes.push_back(static_cast<int64_t>(fingerprint));
   }

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <utility>
 #include <vector>
 
 #include "common/base/concat.h"
@@ -169,18 +168,10 @@ SourceAcls WithoutPromoted(SourceAcls source, const std::set<std::string>& copie
 SourceAcls WithoutStaleEchoes(SourceAcls source, const admin::v1::MirrorSpec& spec,
                               const std::set<std::string>& topics, const metadata::Mirror& mirror,
                               const security::State& here) {
-  if (!source.roles) return source;
-  const std::set<uint64_t> reported = std::exchange(source.echoes, {});
-  const auto note_echo = [&](uint64_t fingerprint, bool exists_here) {
-    if (reported.contains(fingerprint) || IsUnreportedEcho(mirror, fingerprint, exists_here))
-      source.echoes.insert(fingerprint);
-  };
-  const auto is_stale = [&](uint64_t fingerprint, bool exists_here) {
-    note_echo(fingerprint, exists_here);
-    return !exists_here && source.echoes.contains(fingerprint);
-  };
+  EchoFinder echoes(source.echoes, mirror);
+  if (!echoes.is_mutual() || !source.roles) return source;
   const auto report = [&](uint64_t fingerprint, const std::string& what) {
-    if (!reported.contains(fingerprint) && source.refused.size() < kRefusedAclsMax)
+    if (!echoes.IsReported(fingerprint) && source.refused.size() < kRefusedAclsMax)
       source.refused.push_back(Concat(what, " is not copied, because ", kRemovedHere));
   };
   AclConfiner confiner(spec, topics);
@@ -189,23 +180,24 @@ SourceAcls WithoutStaleEchoes(SourceAcls source, const admin::v1::MirrorSpec& sp
     if (confiner.Apply(acl).parts.empty()) return false;
     named_roles.insert(RoleOf(acl));
     const uint64_t fingerprint = AclFingerprintOf(acl);
-    if (!is_stale(fingerprint, here.acls.Contains(acl))) return false;
+    if (!echoes.NoteAndCheckStale(fingerprint, here.acls.Contains(acl))) return false;
     report(fingerprint, "the ACL " + TextOf(acl));
     return true;
   });
   for (auto& [name, role] : *source.roles) {
     const security::Role* own = here.roles.Find(name);
-    note_echo(MemberFingerprintOf(name, ""), own != nullptr);
+    echoes.NoteAndCheckStale(MemberFingerprintOf(name, ""), own != nullptr);
     std::erase_if(role.members, [&](const std::string& member) {
       const uint64_t fingerprint = MemberFingerprintOf(name, member);
-      if (!is_stale(fingerprint,
-                    own != nullptr && std::ranges::binary_search(own->members, member)))
+      if (!echoes.NoteAndCheckStale(
+              fingerprint, own != nullptr && std::ranges::binary_search(own->members, member)))
         return false;
       if (named_roles.contains(name))
         report(fingerprint, Concat(security::Quoted(member), " in role ", security::Quoted(name)));
       return true;
     });
   }
+  source.echoes = echoes.found();
   return source;
 }
 

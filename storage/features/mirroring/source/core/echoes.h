@@ -5,29 +5,54 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/metadata/mirror.h"
+#include "common/mirroring/fingerprints.h"
 
 namespace weir::mirror {
 
 inline constexpr std::string_view kRemovedHere =
-    "it came from this cluster and was removed here, but the source still has it: remove it there, "
-    "or add it here again";
+    "it came from this cluster, which has removed it or has a wider one, but the source still has "
+    "it: add it here if it should apply, and otherwise remove it there";
 
-// For what the source does not report as an echo. Its mirror may have ended right after copying
-// something, so between clusters that have mirrored each other, all of this one's own entries
-// count.
-inline bool IsUnreportedEcho(const metadata::Mirror& mirror, uint64_t fingerprint,
-                             bool exists_here) {
-  if (mirror.acl_echoes.empty() && mirror.quota_echoes.empty()) return false;
-  const auto is_in = [&](const std::vector<uint64_t>& list) {
-    return std::ranges::binary_search(list, fingerprint);
-  };
-  const bool is_copied =
-      is_in(mirror.copied_acls) || is_in(mirror.copied_members) || is_in(mirror.copied_quotas);
-  return is_in(mirror.acl_echoes) || is_in(mirror.quota_echoes) || (exists_here && !is_copied);
-}
+// For one response of the source. `mirror` outlives it.
+class EchoFinder {
+ public:
+  EchoFinder(std::set<uint64_t> reported, const metadata::Mirror& mirror)
+      : reported_(std::move(reported)), mirror_(mirror) {
+    if (!reported_.empty() || !mirror.acl_echoes.empty() || !mirror.quota_echoes.empty())
+      found_.insert(kEchoOfMirror);
+  }
+
+  // Whether the clusters mirror each other, or once did.
+  bool is_mutual() const { return !found_.empty(); }
+  // Whether the source's mirror still follows this cluster's changes of it.
+  bool IsReported(uint64_t fingerprint) const { return reported_.contains(fingerprint); }
+
+  // Takes each of the source's entries, and returns whether it is an echo that this cluster lacks.
+  // The source's mirror may have ended right after copying, so any of this cluster's own counts.
+  bool NoteAndCheckStale(uint64_t fingerprint, bool exists_here) {
+    const auto is_in = [&](const std::vector<uint64_t>& list) {
+      return std::ranges::binary_search(list, fingerprint);
+    };
+    const bool is_own = exists_here && !is_in(mirror_.copied_acls) &&
+                        !is_in(mirror_.copied_members) && !is_in(mirror_.copied_quotas);
+    const bool is_echo = is_own || IsReported(fingerprint) || is_in(mirror_.acl_echoes) ||
+                         is_in(mirror_.quota_echoes);
+    if (is_echo) found_.insert(fingerprint);
+    return is_echo && !exists_here;
+  }
+
+  const std::set<uint64_t>& found() const { return found_; }
+
+ private:
+  const std::set<uint64_t> reported_;
+  const metadata::Mirror& mirror_;
+  std::set<uint64_t> found_;
+};
 
 }  // namespace weir::mirror

@@ -92,20 +92,20 @@ SourceQuotas QuotasIn(const kafka::DescribeClientQuotasResponse& response,
 
 SourceQuotas WithoutStaleEchoes(SourceQuotas source, const metadata::Mirror& mirror,
                                 const security::State& here) {
-  const std::set<uint64_t> reported = std::exchange(source.echoes, {});
+  EchoFinder echoes(source.echoes, mirror);
+  if (!echoes.is_mutual()) return source;
   source.copied =
       ValuesThat(source.copied, [&](const auto& entity, const auto& value, uint64_t fingerprint) {
         const security::QuotaValues* own = here.quotas.Find(entity);
         const bool exists_here = own != nullptr && std::ranges::count(*own, value) > 0;
-        const bool is_reported = reported.contains(fingerprint);
-        if (!is_reported && !IsUnreportedEcho(mirror, fingerprint, exists_here)) return true;
-        source.echoes.insert(fingerprint);
-        if (!is_reported && (own == nullptr || !own->contains(value.first))) {
+        if (!echoes.NoteAndCheckStale(fingerprint, exists_here)) return true;
+        if (!echoes.IsReported(fingerprint) && (own == nullptr || !own->contains(value.first))) {
           source.removed_here = TextOf(entity);
           source.left_out[TextOf(entity)] = kRemovedHere;
         }
-        return exists_here;
+        return false;
       });
+  source.echoes = echoes.found();
   return source;
 }
 

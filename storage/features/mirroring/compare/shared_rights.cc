@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/features/mirroring/compare/shared_rights.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/host/work.h"
+#include "common/metadata/cluster_config.h"
+#include "common/metadata/features.h"
+#include "common/mirroring/fingerprints.h"
+#include "common/security/authorizer.h"
+#include "storage/features/mirroring/source/acls.h"
+
+namespace weir::mirror {
+namespace {
+
+SharedRights SharedRightsOf(const SourceAcls& source, const security::State& here) {
+  SharedRights shared;
+  const auto add = [&](uint64_t fingerprint, auto* list) {
+    if (source.echoes.contains(fingerprint)) {
+      shared.has_echoes = true;
+    } else {
+      list->Add(fingerprint);
+    }
+  };
+  for (const security::Acl& acl : source.copied) {
+    if (here.acls.Contains(acl)) add(AclFingerprintOf(acl), shared.adoption.mutable_acls());
+  }
+  if (!source.roles) return shared;
+  for (const auto& [name, role] : *source.roles) {
+    const security::Role* own = here.roles.Find(name);
+    for (const std::string& member : role.members) {
+      if (own != nullptr && std::ranges::binary_search(own->members, member))
+        add(MemberFingerprintOf(name, member), shared.adoption.mutable_members());
+    }
+  }
+  return shared;
+}
+
+}  // namespace
+
+host::Task<Answer<SharedRights>> ReadSharedRights(Link link, std::set<std::string> topics) {
+  if (link.spec.exclude_acls() || link.core->image().security.acls.empty() ||
+      !metadata::RequireLevel(link.core->image(), metadata::kMirrorEchoesLevel, ""))
+    co_return SharedRights();
+  Answer<SourceAcls> source = co_await ReadSourceAcls(link, std::move(topics));
+  if (!source) co_return std::unexpected(source.error());
+  if (auto& roles = source->roles) {
+    std::erase_if(*roles, [&](const auto& role) {
+      return link.core->access->authorizer().NamesSuperUser(std::string(security::kRolePrefix) +
+                                                            role.first);
+    });
+  }
+  auto compare = [source = *std::move(source), here = link.core->image().security] {
+    return SharedRightsOf(source, here);
+  };
+  co_return co_await host::Computed(link.core->host.work, std::move(compare));
+}
+
+}  // namespace weir::mirror

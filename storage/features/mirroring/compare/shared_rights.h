@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ACLs and role members that both clusters have. A failback hands them to its mirror, or the
+// new standby would keep what the source revokes. On the link's strand.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "proto/node/mirror_changes.pb.h"
+#include "storage/features/mirroring/link/link.h"
+
+namespace weir::mirror {
+
+struct SharedRights {
+  node::v1::ChangeMirrorRequest::Adoption adoption;
+  // Some are left out, because the source has copied them from this cluster beside this mirror.
+  bool has_echoes = false;
+};
+
+host::Task<Answer<SharedRights>> ReadSharedRights(Link link, std::set<std::string> topics);
+
+}  // namespace weir::mirror
