@@ -303,6 +303,9 @@ host::Task<int> FailBack(Cluster& cluster, Common common, CutoverOptions options
   if (preview->topics().empty()) {
     std::cerr << "weir: there is nothing to fail back: the topics that both clusters have "
                  "follow the source already, or are left out\n";
+  }
+  if (preview->topics().empty() && (common.dry_run || !common.yes)) {
+    std::cerr << "weir: with --yes, the ACLs that both clusters have would follow the source too\n";
     PrintFailback(common, options.name, StatusOf(common), *preview);
     co_return co_await AccountForFailback(cluster, options);
   }

@@ -125,18 +125,37 @@ TEST_F(BothDirections, CopiesThatWereNeverReportedNeitherReturnNorTakeTheirOrigi
   ExpectRights(north_, "eve", all_);
 }
 
-TEST_F(BothDirections, ANewMirrorThatFailsBackFollowsRevocations) {
-  Delete(north_);
-  north_.CreateTopic(kOrders);
-  north_.Write(kOrders, {"a"});
-  AwaitCopy(north_, south_);
-  FailOver(south_);
-  AwaitWritable(south_);
-  CreateMirror(north_, SpecOf(south_));
-  ASSERT_TRUE(FailBack(north_, 0));
-  ExpectRights(north_, "ann", all_);
-  Revoke(south_, "ann");
-  ExpectRights(north_, "ann", {});
+class FailedOverRights : public BothDirections {
+ protected:
+  FailedOverRights() {
+    Delete(north_);
+    north_.CreateTopic(kOrders);
+    north_.Write(kOrders, {"a"});
+    AwaitCopy(north_, south_);
+    FailOver(south_);
+    AwaitWritable(south_);
+    CreateMirror(north_, SpecOf(south_));
+  }
+
+  void ExpectAfterFailbackAndRevocation(const Values& rights) {
+    ASSERT_TRUE(FailBack(north_, 0));
+    ExpectRights(north_, "ann", all_);
+    Revoke(south_, "ann");
+    ExpectRights(north_, "ann", rights);
+  }
+};
+
+TEST_F(FailedOverRights, FollowTheNewSource) { ExpectAfterFailbackAndRevocation({}); }
+
+TEST_F(FailedOverRights, FollowItAlsoIfNoTopicFailsBack) {
+  north_.DeleteTopic(kOrders);
+  AwaitCopy(south_, north_);
+  ExpectAfterFailbackAndRevocation({});
+}
+
+TEST_F(FailedOverRights, KeepTheAclsThatAWritableTopicMayNeed) {
+  north_.CreateTopic("live");
+  ExpectAfterFailbackAndRevocation({"acl"});
 }
 
 TEST_F(BothDirections, APausedMirrorDoesNotClaimWhatIsCreatedAgain) {

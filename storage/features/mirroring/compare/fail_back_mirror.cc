@@ -220,12 +220,13 @@ class Failback {
     if (!groups) co_return std::unexpected(groups.error());
     const ChangeMirrorRequest::Adoption adoption = co_await PlanAdoption(link);
     const FailBackMirrorResponse preview = Describe(*plan, *groups);
-    if (request_.validate_only() || topics_.empty()) co_return preview;
+    if (request_.validate_only()) co_return preview;
     ready = CheckLimit(preview);
     if (ready) ready = co_await CheckNoReaders(&core_, *plan);
     if (ready) ready = co_await Hold(**source, /*validate_only=*/false);
     if (ready) ready = co_await Adopt(adoption);
     if (!ready) co_return std::unexpected(ready.error());
+    if (topics_.empty()) co_return preview;
     co_return co_await TruncateWithRetries(client);
   }
 
@@ -288,12 +289,10 @@ class Failback {
     for (const FailbackTopic& topic : topics_) names.insert(topic.name);
     const Answer<SharedRights> shared =
         co_await ReadSharedRights(std::move(link), std::move(names));
-    if (!shared || shared->has_echoes) {
-      account_.LeftOut(
-          "acl", "",
-          "rights that were created here stay when the source revokes them, because " +
-              (shared ? "the clusters have mirrored each other" : shared.error().message));
-    }
+    const std::string why = shared ? shared->why_incomplete : shared.error().message;
+    if (!why.empty())
+      account_.LeftOut("acl", "",
+                       "some rights stay here when the source revokes them, because " + why);
     co_return shared.value_or(SharedRights()).adoption;
   }
 

@@ -7,24 +7,50 @@
 #include "common/host/work.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
+#include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
 #include "common/security/authorizer.h"
+#include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/source/acls.h"
 
 namespace weir::mirror {
 namespace {
 
-SharedRights SharedRightsOf(const SourceAcls& source, const security::State& here) {
+// Those that the mirror's filters select, but that stay writable here.
+std::set<std::string> LiveTopicsOf(const Link& link, const std::set<std::string>& failed_back) {
+  const metadata::Image& image = link.core->image();
+  std::set<std::string> live;
+  for (const auto& [name, id] : image.topic_ids) {
+    if (CopiesTopic(link.spec, name) && !image.IsMirrored(id) && !failed_back.contains(name))
+      live.insert(name);
+  }
+  return live;
+}
+
+// Nothing tells which topics a group or a transactional id is used with.
+bool MayServe(const security::Acl& acl, const std::set<std::string>& topics) {
+  return acl.resource_type == security::ResourceType::kTopic ? !AclsByName(acl, topics).empty()
+                                                             : !topics.empty();
+}
+
+SharedRights SharedRightsOf(const SourceAcls& source, const std::set<std::string>& live,
+                            const security::State& here) {
   SharedRights shared;
   const auto add = [&](uint64_t fingerprint, auto* list) {
     if (source.echoes.contains(fingerprint)) {
-      shared.has_echoes = true;
+      shared.why_incomplete = "the clusters have mirrored each other, which affects quotas too";
     } else {
       list->Add(fingerprint);
     }
   };
   for (const security::Acl& acl : source.copied) {
-    if (here.acls.Contains(acl)) add(AclFingerprintOf(acl), shared.adoption.mutable_acls());
+    if (!here.acls.Contains(acl)) continue;
+    if (MayServe(acl, live)) {
+      shared.why_incomplete =
+          "they may be needed for a topic that stays writable here, such as " + *live.begin();
+    } else {
+      add(AclFingerprintOf(acl), shared.adoption.mutable_acls());
+    }
   }
   if (!source.roles) return shared;
   for (const auto& [name, role] : *source.roles) {
@@ -43,7 +69,7 @@ host::Task<Answer<SharedRights>> ReadSharedRights(Link link, std::set<std::strin
   if (link.spec.exclude_acls() || link.core->image().security.acls.empty() ||
       !metadata::RequireLevel(link.core->image(), metadata::kMirrorEchoesLevel, ""))
     co_return SharedRights();
-  Answer<SourceAcls> source = co_await ReadSourceAcls(link, std::move(topics));
+  Answer<SourceAcls> source = co_await ReadSourceAcls(link, topics);
   if (!source) co_return std::unexpected(source.error());
   if (auto& roles = source->roles) {
     std::erase_if(*roles, [&](const auto& role) {
@@ -51,8 +77,9 @@ host::Task<Answer<SharedRights>> ReadSharedRights(Link link, std::set<std::strin
                                                             role.first);
     });
   }
-  auto compare = [source = *std::move(source), here = link.core->image().security] {
-    return SharedRightsOf(source, here);
+  auto compare = [source = *std::move(source), live = LiveTopicsOf(link, topics),
+                  here = link.core->image().security] {
+    return SharedRightsOf(source, live, here);
   };
   co_return co_await host::Computed(link.core->host.work, std::move(compare));
 }

@@ -13,10 +13,11 @@ namespace weir::mirror {
 
 struct SharedRights {
   node::v1::ChangeMirrorRequest::Adoption adoption;
-  // Some are left out, because the source has copied them from this cluster beside this mirror.
-  bool has_echoes = false;
+  // Why some are left out. It is empty if none is.
+  std::string why_incomplete;
 };
 
+// `topics` are those that fail back.
 host::Task<Answer<SharedRights>> ReadSharedRights(Link link, std::set<std::string> topics);
 
 }  // namespace weir::mirror

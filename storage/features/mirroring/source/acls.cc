@@ -9,6 +9,7 @@
 #include "common/mirroring/settings.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/source/core/acl_filter.h"
+#include "storage/features/mirroring/source/core/echoes.h"
 #include "storage/kafka/schema/describe_acls.h"
 
 namespace weir::mirror {
@@ -58,10 +59,9 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
     if (was_mirrored && !image.IsMirrored(id) && CopiesTopic(link.spec, name))
       promoted.insert(name);
   }
-  const metadata::Mirror* stored = image.mirrors.Find(link.name);
   auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
                  copied, promoted, here = image.security,
-                 mirror = stored != nullptr ? *stored : metadata::Mirror()] {
+                 mirror = WithKnownEchoes(image, link.name)] {
     SourceAcls acls = WithoutStaleEchoes(all, spec, topics, mirror, here);
     acls = WithoutPromoted(FilterAcls(std::move(acls), spec, topics, here), copied, promoted, here);
     for (const security::Acl& acl : all.copied) {

@@ -4,6 +4,7 @@
 #include "common/host/work.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
+#include "storage/features/mirroring/source/core/echoes.h"
 
 namespace weir::mirror {
 
@@ -19,9 +20,8 @@ host::Task<Answer<SourceQuotas>> ReadSourceQuotas(Link link) {
   const kafka::DescribeClientQuotasRequest all{.weir_mirror_cluster = own_cluster};
   const auto response = co_await (*connection)->Call<kafka::DescribeClientQuotasApi>(all);
   if (!response) co_return std::unexpected(response.error());
-  const metadata::Mirror* stored = link.core->image().mirrors.Find(link.name);
   auto filter = [all = QuotasIn(response->message, link.spec), here = link.core->image().security,
-                 mirror = stored != nullptr ? *stored : metadata::Mirror()] {
+                 mirror = WithKnownEchoes(link.core->image(), link.name)] {
     return WithoutStaleEchoes(all, mirror, here);
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));

@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "common/metadata/image.h"
 #include "common/metadata/mirror.h"
 #include "common/mirroring/fingerprints.h"
 
@@ -18,6 +20,21 @@ namespace weir::mirror {
 inline constexpr std::string_view kRemovedHere =
     "it came from this cluster, which has removed it or has a wider one, but the source still has "
     "it: add it here if it should apply, and otherwise remove it there";
+
+// The mirror's record, with the echoes that other mirrors of the same source remember.
+inline metadata::Mirror WithKnownEchoes(const metadata::Image& image, const std::string& name) {
+  const metadata::Mirror* stored = image.mirrors.Find(name);
+  if (stored == nullptr) return {};
+  metadata::Mirror mirror = *stored;
+  for (const auto& [other_name, other] : image.mirrors) {
+    if (other_name == name || other.is_finished ||
+        other.source_cluster_id != mirror.source_cluster_id)
+      continue;
+    AddFingerprints(other.acl_echoes, kEchoesMax, mirror.acl_echoes);
+    AddFingerprints(other.quota_echoes, kEchoesMax, mirror.quota_echoes);
+  }
+  return mirror;
+}
 
 // For one response of the source. `mirror` outlives it.
 class EchoFinder {
