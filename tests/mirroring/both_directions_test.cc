@@ -158,6 +158,16 @@ TEST_F(FailedOverRights, KeepTheAclsThatAWritableTopicMayNeed) {
   ExpectAfterFailbackAndRevocation({"acl"});
 }
 
+TEST_F(FailedOverRights, KeepTheMembersOfARoleThatReadsAWritableTopic) {
+  north_.CreateTopic("live");
+  for (Region* region : {&north_, &south_}) {
+    ASSERT_TRUE(cluster::SecurityAdmin(region->cluster())
+                    .AddAcls({cluster::Allow("Role:ops", security::Operation::kRead,
+                                             security::Resource::Topic("live"))}));
+  }
+  ExpectAfterFailbackAndRevocation({"acl", "role"});
+}
+
 TEST_F(BothDirections, APausedMirrorDoesNotClaimWhatIsCreatedAgain) {
   Pause(south_);
   Revoke(north_, "ann");

@@ -55,11 +55,17 @@ void ForgetRemovedCopies(const security::State& before, Draft& draft) {
   if (mirrors.empty()) return;
   const std::set<uint64_t> removed = RemovedBetween(before, draft.image().security);
   if (removed.empty()) return;
+  std::set<uint64_t> originals = removed;
+  for (const auto& [name, mirror] : mirrors) {
+    for (const auto* copied : {&mirror.copied_acls, &mirror.copied_members, &mirror.copied_quotas})
+      std::erase_if(originals, [&](uint64_t each) {
+        return !mirror.is_finished && std::ranges::binary_search(*copied, each);
+      });
+  }
   for (const auto& [name, stored] : mirrors) {
     metadata::Mirror mirror = stored;
-    std::set<uint64_t> originals = removed;
     for (auto* copied : {&mirror.copied_acls, &mirror.copied_members, &mirror.copied_quotas})
-      std::erase_if(*copied, [&](uint64_t each) { return originals.erase(each) > 0; });
+      std::erase_if(*copied, [&](uint64_t each) { return removed.contains(each); });
     // The source may have copied them unseen. The next round drops those that it lacks.
     for (auto* echoes : {&mirror.acl_echoes, &mirror.quota_echoes}) {
       if (!echoes->empty() && !mirror.is_finished)

@@ -13,6 +13,7 @@
 #include "common/metadata/security_records.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
+#include "common/mirroring/writable_topics.h"
 #include "common/security/admin/names.h"
 #include "controller/decide/security/limits.h"
 #include "controller/features/mirroring/core/decisions.h"
@@ -162,13 +163,15 @@ std::set<std::string> PromotedTopicsOfSameSource(const MirrorDraft& draft) {
 std::map<std::string, security::Acl> LocalAclsOfRoles(const MirrorDraft& draft,
                                                       const AclsByFingerprint& wanted) {
   const std::set<std::string> promoted = PromotedTopicsOfSameSource(draft);
+  const std::set<std::string> writable = mirror::WritableTopicsOf(draft.image());
   std::map<std::string, security::Acl> local;
   for (const auto& [acl, stored] : draft.image().security.acls) {
     const std::optional<std::string> role = mirror::RoleOf(acl);
     if (!role) continue;
     const uint64_t fingerprint = mirror::AclFingerprintOf(acl);
     const bool is_copied =
-        wanted.contains(fingerprint) || IsCopiedFromSameSource(draft, fingerprint);
+        IsCopiedFromSameSource(draft, fingerprint) ||
+        (wanted.contains(fingerprint) && mirror::AclsByName(acl, writable).empty());
     if (!is_copied || !mirror::AclsByName(acl, promoted).empty()) local.emplace(*role, acl);
   }
   return local;

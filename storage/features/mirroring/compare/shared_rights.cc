@@ -9,23 +9,12 @@
 #include "common/metadata/features.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
+#include "common/mirroring/writable_topics.h"
 #include "common/security/authorizer.h"
-#include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/source/acls.h"
 
 namespace weir::mirror {
 namespace {
-
-// Those that the mirror's filters select, but that stay writable here.
-std::set<std::string> LiveTopicsOf(const Link& link, const std::set<std::string>& failed_back) {
-  const metadata::Image& image = link.core->image();
-  std::set<std::string> live;
-  for (const auto& [name, id] : image.topic_ids) {
-    if (CopiesTopic(link.spec, name) && !image.IsMirrored(id) && !failed_back.contains(name))
-      live.insert(name);
-  }
-  return live;
-}
 
 // Nothing tells which topics a group or a transactional id is used with.
 bool MayServe(const security::Acl& acl, const std::set<std::string>& topics) {
@@ -77,7 +66,10 @@ host::Task<Answer<SharedRights>> ReadSharedRights(Link link, std::set<std::strin
                                                             role.first);
     });
   }
-  auto compare = [source = *std::move(source), live = LiveTopicsOf(link, topics),
+  std::set<std::string> live = WritableTopicsOf(link.core->image());
+  for (const std::string& topic : topics) live.erase(topic);
+  live.erase(link.core->node->security().audit_topic);
+  auto compare = [source = *std::move(source), live = std::move(live),
                   here = link.core->image().security] {
     return SharedRightsOf(source, live, here);
   };

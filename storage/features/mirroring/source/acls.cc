@@ -60,14 +60,16 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
       promoted.insert(name);
   }
   auto filter = [all = *std::move(all), spec = std::move(link.spec), topics = std::move(topics),
-                 copied, promoted, here = image.security,
-                 mirror = WithKnownEchoes(image, link.name)] {
-    SourceAcls acls = WithoutStaleEchoes(all, spec, topics, mirror, here);
+                 copied, promoted, here = image.security, image, name = link.name] {
+    const metadata::Mirror* mirror = image.mirrors.Find(name);
+    SourceAcls acls = WithoutStaleEchoes(all, spec, topics, WithKnownOrigins(image, name), here);
     acls = WithoutPromoted(FilterAcls(std::move(acls), spec, topics, here), copied, promoted, here);
     for (const security::Acl& acl : all.copied) {
       if (here.acls.Contains(acl)) acls.shared.push_back(acl);
     }
-    return WithNamedRoles(std::move(acls), mirror.copied_members, here);
+    return WithNamedRoles(std::move(acls),
+                          mirror != nullptr ? mirror->copied_members : std::vector<uint64_t>(),
+                          here);
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }

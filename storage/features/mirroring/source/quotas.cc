@@ -20,9 +20,9 @@ host::Task<Answer<SourceQuotas>> ReadSourceQuotas(Link link) {
   const kafka::DescribeClientQuotasRequest all{.weir_mirror_cluster = own_cluster};
   const auto response = co_await (*connection)->Call<kafka::DescribeClientQuotasApi>(all);
   if (!response) co_return std::unexpected(response.error());
-  auto filter = [all = QuotasIn(response->message, link.spec), here = link.core->image().security,
-                 mirror = WithKnownEchoes(link.core->image(), link.name)] {
-    return WithoutStaleEchoes(all, mirror, here);
+  auto filter = [all = QuotasIn(response->message, link.spec), image = link.core->image(),
+                 name = link.name] {
+    return WithoutStaleEchoes(all, WithKnownOrigins(image, name), image.security);
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));
 }

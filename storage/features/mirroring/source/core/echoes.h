@@ -21,15 +21,17 @@ inline constexpr std::string_view kRemovedHere =
     "it came from this cluster, which has removed it or has a wider one, but the source still has "
     "it: add it here if it should apply, and otherwise remove it there";
 
-// The mirror's record, with the echoes that other mirrors of the same source remember.
-inline metadata::Mirror WithKnownEchoes(const metadata::Image& image, const std::string& name) {
+// The mirror's record, with the copies and echoes of other mirrors of the same source.
+inline metadata::Mirror WithKnownOrigins(const metadata::Image& image, const std::string& name) {
   const metadata::Mirror* stored = image.mirrors.Find(name);
   if (stored == nullptr) return {};
   metadata::Mirror mirror = *stored;
   for (const auto& [other_name, other] : image.mirrors) {
-    if (other_name == name || other.is_finished ||
-        other.source_cluster_id != mirror.source_cluster_id)
-      continue;
+    if (other_name == name || other.source_cluster_id != mirror.source_cluster_id) continue;
+    AddFingerprints(other.copied_acls, SIZE_MAX, mirror.copied_acls);
+    AddFingerprints(other.copied_members, SIZE_MAX, mirror.copied_members);
+    AddFingerprints(other.copied_quotas, SIZE_MAX, mirror.copied_quotas);
+    if (other.is_finished) continue;
     AddFingerprints(other.acl_echoes, kEchoesMax, mirror.acl_echoes);
     AddFingerprints(other.quota_echoes, kEchoesMax, mirror.quota_echoes);
   }
