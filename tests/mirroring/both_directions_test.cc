@@ -153,19 +153,17 @@ TEST_F(FailedOverRights, FollowItAlsoIfNoTopicFailsBack) {
   ExpectAfterFailbackAndRevocation({});
 }
 
-TEST_F(FailedOverRights, KeepTheAclsThatAWritableTopicMayNeed) {
+TEST_F(FailedOverRights, StayIfAWritableTopicMayNeedThem) {
   north_.CreateTopic("live");
-  ExpectAfterFailbackAndRevocation({"acl"});
+  ExpectAfterFailbackAndRevocation({"acl", "role"});
+  EXPECT_THAT(Described(north_), HasSubstr("role 'ops' is not copied"));
 }
 
-TEST_F(FailedOverRights, KeepTheMembersOfARoleThatReadsAWritableTopic) {
-  north_.CreateTopic("live");
-  for (Region* region : {&north_, &south_}) {
-    ASSERT_TRUE(cluster::SecurityAdmin(region->cluster())
-                    .AddAcls({cluster::Allow("Role:ops", security::Operation::kRead,
-                                             security::Resource::Topic("live"))}));
-  }
-  ExpectAfterFailbackAndRevocation({"acl", "role"});
+TEST_F(FailedOverRights, LoseAMemberThatWasRevokedBeforeTheFailback) {
+  RunFor(seconds(5));
+  Revoke(south_, "ann");
+  ASSERT_TRUE(FailBack(north_, 0));
+  ExpectRights(north_, "ann", {"acl"});
 }
 
 TEST_F(BothDirections, APausedMirrorDoesNotClaimWhatIsCreatedAgain) {

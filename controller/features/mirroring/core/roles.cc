@@ -13,7 +13,6 @@
 #include "common/metadata/security_records.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
-#include "common/mirroring/writable_topics.h"
 #include "common/security/admin/names.h"
 #include "controller/decide/security/limits.h"
 #include "controller/features/mirroring/core/decisions.h"
@@ -87,6 +86,14 @@ class RoleEditor {
     if (members != stored && !Store(role, members)) return draft_.MarkFull();
     for (const std::string& each : stored) copied_.erase(mirror::MemberFingerprintOf(role, each));
     for (const std::string& each : wanted) copied_.insert(mirror::MemberFingerprintOf(role, each));
+  }
+
+  // For a role that does not follow now, so that a later removal at the source is noticed.
+  void NoteShared(const std::string& role, const Members& wanted) {
+    for (const std::string& each : Stored(role)) {
+      if (!each.empty() && wanted.contains(each) && copied_.size() < kMirrorMembersMax)
+        copied_.insert(mirror::MemberFingerprintOf(role, each));
+    }
   }
 
   void Finish() {
@@ -163,15 +170,13 @@ std::set<std::string> PromotedTopicsOfSameSource(const MirrorDraft& draft) {
 std::map<std::string, security::Acl> LocalAclsOfRoles(const MirrorDraft& draft,
                                                       const AclsByFingerprint& wanted) {
   const std::set<std::string> promoted = PromotedTopicsOfSameSource(draft);
-  const std::set<std::string> writable = mirror::WritableTopicsOf(draft.image());
   std::map<std::string, security::Acl> local;
   for (const auto& [acl, stored] : draft.image().security.acls) {
     const std::optional<std::string> role = mirror::RoleOf(acl);
     if (!role) continue;
     const uint64_t fingerprint = mirror::AclFingerprintOf(acl);
     const bool is_copied =
-        IsCopiedFromSameSource(draft, fingerprint) ||
-        (wanted.contains(fingerprint) && mirror::AclsByName(acl, writable).empty());
+        wanted.contains(fingerprint) || IsCopiedFromSameSource(draft, fingerprint);
     if (!is_copied || !mirror::AclsByName(acl, promoted).empty()) local.emplace(*role, acl);
   }
   return local;
@@ -205,7 +210,10 @@ Answer<void> FollowRoles(MirrorDraft& draft, const MirrorRequest::Acls& source,
 
       if (!local_acls.contains(role.name())) {
         editor.Follow(role.name(), *members);
-      } else if (editor.WouldChangeMembers(role.name(), *members)) {
+        continue;
+      }
+      editor.NoteShared(role.name(), *members);
+      if (editor.WouldChangeMembers(role.name(), *members)) {
         draft.Omit("", Concat(omitted, ", because the source does not control its ACL ",
                               TextOf(local_acls.at(role.name())),
                               ": set its members here with weir role"));

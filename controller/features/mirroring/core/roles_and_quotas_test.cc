@@ -102,6 +102,9 @@ TEST_F(MirroredSecurity, NobodyGainsALocalAclThroughARole) {
   SetReaders({"User:a"});
   SyncReaders({"User:a"});
   EXPECT_THAT(omissions_, IsEmpty());
+  SyncReaders({});
+  EXPECT_THAT(Readers(), ElementsAre("User:a"));
+  EXPECT_THAT(omissions_, ElementsAre(HasSubstr("payroll")));
 }
 
 TEST_F(MirroredSecurity, TheReadersOfAPromotedTopicStay) {

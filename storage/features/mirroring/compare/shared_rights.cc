@@ -7,20 +7,12 @@
 #include "common/host/work.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
-#include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
-#include "common/mirroring/writable_topics.h"
 #include "common/security/authorizer.h"
 #include "storage/features/mirroring/source/acls.h"
 
 namespace weir::mirror {
 namespace {
-
-// Nothing tells which topics a group or a transactional id is used with.
-bool MayServe(const security::Acl& acl, const std::set<std::string>& topics) {
-  return acl.resource_type == security::ResourceType::kTopic ? !AclsByName(acl, topics).empty()
-                                                             : !topics.empty();
-}
 
 SharedRights SharedRightsOf(const SourceAcls& source, const std::set<std::string>& live,
                             const security::State& here) {
@@ -66,9 +58,8 @@ host::Task<Answer<SharedRights>> ReadSharedRights(Link link, std::set<std::strin
                                                             role.first);
     });
   }
-  std::set<std::string> live = WritableTopicsOf(link.core->image());
+  std::set<std::string> live = WritableTopicsOf(*link.core);
   for (const std::string& topic : topics) live.erase(topic);
-  live.erase(link.core->node->security().audit_topic);
   auto compare = [source = *std::move(source), live = std::move(live),
                   here = link.core->image().security] {
     return SharedRightsOf(source, live, here);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/host/work.h"
+#include "common/mirroring/acls.h"
 #include "common/mirroring/settings.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/source/core/acl_filter.h"
@@ -72,6 +73,21 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
                           here);
   };
   co_return co_await host::Computed(link.core->host.work, std::move(filter));
+}
+
+std::set<std::string> WritableTopicsOf(const storage::ShardCore& core) {
+  std::set<std::string> writable;
+  for (const auto& [name, id] : core.image().topic_ids) {
+    if (!name.starts_with("__") && !core.image().IsMirrored(id)) writable.insert(name);
+  }
+  writable.erase(core.node->security().audit_topic);
+  return writable;
+}
+
+// Nothing tells which topics a group or a transactional id is used with.
+bool MayServe(const security::Acl& acl, const std::set<std::string>& topics) {
+  return acl.resource_type == security::ResourceType::kTopic ? !AclsByName(acl, topics).empty()
+                                                             : !topics.empty();
 }
 
 }  // namespace weir::mirror

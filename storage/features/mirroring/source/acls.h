@@ -14,4 +14,9 @@ namespace weir::mirror {
 // login lacks DESCRIBE on the cluster. It always waits.
 host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> topics = {});
 
+// The topics that this cluster's applications write. No source takes over the rights that they
+// need.
+std::set<std::string> WritableTopicsOf(const storage::ShardCore& core);
+bool MayServe(const security::Acl& acl, const std::set<std::string>& topics);
+
 }  // namespace weir::mirror

@@ -8,6 +8,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
 #include "common/metadata/security_records.h"
+#include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
 #include "common/security/admin/names.h"
 #include "common/security/authorizer.h"
@@ -57,6 +58,16 @@ std::map<std::string, security::Role> FollowedRoles(const SourceAcls& source,
   return followed;
 }
 
+// The controller lets a role follow only if it is sent all of the role's ACLs.
+void DropOwnAclsOfRoles(const storage::ShardCore& core, const metadata::Mirror& mirror,
+                        std::vector<security::Acl>& acls) {
+  const std::set<std::string> writable = WritableTopicsOf(core);
+  std::erase_if(acls, [&](const security::Acl& acl) {
+    return RoleOf(acl) && MayServe(acl, writable) && core.image().security.acls.Contains(acl) &&
+           !std::ranges::binary_search(mirror.copied_acls, AclFingerprintOf(acl));
+  });
+}
+
 node::v1::ChangeMirrorRequest AclChangeOf(const std::vector<security::Acl>& acls,
                                           const std::map<std::string, security::Role>& roles,
                                           const std::set<uint64_t>& echoes) {
@@ -104,6 +115,8 @@ AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
   if (metadata::RequireLevel(scope_.image(), metadata::kMirrorEchoesLevel, ""))
     wanted.echoes = source.echoes;
   if (!metadata::RequireLevel(scope_.image(), metadata::kRacksLevel, "")) return wanted;
+  if (const auto* mirror = scope_.link().mirror(); mirror != nullptr && source.roles)
+    DropOwnAclsOfRoles(*scope_.core(), *mirror, wanted.acls);
   const security::Authorizer& authorizer = scope_.core()->access->authorizer();
   for (const auto& [name, role] : FollowedRoles(source, scope_.link().mirror())) {
     if (!authorizer.NamesSuperUser(std::string(security::kRolePrefix) + name)) {
