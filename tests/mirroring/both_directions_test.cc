@@ -157,6 +157,9 @@ TEST_F(FailedOverRights, StayIfAWritableTopicMayNeedThem) {
   north_.CreateTopic("live");
   ExpectAfterFailbackAndRevocation({"acl", "role"});
   EXPECT_THAT(Described(north_), HasSubstr("role 'ops' is not copied"));
+  ASSERT_TRUE(cluster::SecurityAdmin(south_.cluster()).RemoveAcls({Joins("Role:ops")}));
+  RunFor(seconds(5));
+  EXPECT_THAT(Described(north_), HasSubstr("role 'ops' is not copied"));
 }
 
 TEST_F(FailedOverRights, LoseAMemberThatWasRevokedBeforeTheFailback) {

@@ -216,7 +216,8 @@ Answer<void> FollowRoles(MirrorDraft& draft, const MirrorRequest::Acls& source,
       if (editor.WouldChangeMembers(role.name(), *members)) {
         draft.Omit("", Concat(omitted, ", because the source does not control its ACL ",
                               TextOf(local_acls.at(role.name())),
-                              ": set its members here with weir role"));
+                              ": weir mirror verify names the members that differ; correct them in "
+                              "either cluster with weir role"));
       }
     }
   });

@@ -208,10 +208,14 @@ SourceAcls WithNamedRoles(SourceAcls source, const std::vector<uint64_t>& copied
   for (const Acl& acl : source.copied) {
     if (const auto role = RoleOf(acl)) named.try_emplace(*role, (*source.roles)[*role]);
   }
-  for (const auto& [acl, stored] : here.acls) {
-    const auto role = RoleOf(acl);
-    if (role && std::ranges::binary_search(copied_members, MemberFingerprintOf(*role, "")))
-      named.try_emplace(*role, (*source.roles)[*role]);
+  std::set<std::optional<std::string>> used;
+  for (const auto& [acl, stored] : here.acls) used.insert(RoleOf(acl));
+  for (const auto& [name, role] : here.roles) {
+    const auto is_copied = [&](std::string_view member) {
+      return std::ranges::binary_search(copied_members, MemberFingerprintOf(name, member));
+    };
+    if (used.contains(name) && (is_copied("") || std::ranges::any_of(role.members, is_copied)))
+      named.try_emplace(name, (*source.roles)[name]);
   }
   source.roles = std::move(named);
   return source;
