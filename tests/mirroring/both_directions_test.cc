@@ -160,6 +160,17 @@ TEST_F(FailedOverRights, StayIfAWritableTopicMayNeedThem) {
   ASSERT_TRUE(cluster::SecurityAdmin(south_.cluster()).RemoveAcls({Joins("Role:ops")}));
   RunFor(seconds(5));
   EXPECT_THAT(Described(north_), HasSubstr("role 'ops' is not copied"));
+
+  ASSERT_TRUE(cluster::SecurityAdmin(north_.cluster())
+                  .AddAcls({cluster::Allow("Role:ops", security::Operation::kRead,
+                                           security::Resource::Topic(kOrders))}));
+  FailOver(north_);
+  AwaitWritable(north_);
+  const auto verified = north_.Call<v1::VerifyMirrorResponse>(
+      "Mirrors/VerifyMirror", Named<v1::VerifyMirrorRequest>(kMirror));
+  EXPECT_TRUE(std::ranges::any_of(verified.account().items(), [](const auto& item) {
+    return item.kind() == "role" && item.is_missing();
+  }));
 }
 
 TEST_F(FailedOverRights, LoseAMemberThatWasRevokedBeforeTheFailback) {

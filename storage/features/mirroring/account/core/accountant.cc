@@ -69,20 +69,6 @@ std::optional<Shortfall> CompareOffset(const LocalOffset* here, const SourceOffs
                              "use weir group seek"};
 }
 
-std::set<std::string> RolesOfPromotedTopics(const metadata::Image& image) {
-  std::set<std::string> promoted;
-  for (const auto& [id, topic] : image.mirrored_topics) {
-    if (topic.phase >= metadata::MirrorPhase::kSealing)
-      promoted.insert(image.topics.Find(id)->name);
-  }
-  std::set<std::string> roles;
-  for (const auto& [acl, stored] : image.security.acls) {
-    const auto role = RoleOf(acl);
-    if (role && !AclsByName(acl, promoted).empty()) roles.insert(*role);
-  }
-  return roles;
-}
-
 }  // namespace
 
 void Accountant::AddUncopiedTopic(const std::string& name,
@@ -216,7 +202,6 @@ void Accountant::AddRoles(const SourceAcls& acls) const {
   const auto allowed = metadata::RequireLevel(image, metadata::kRacksLevel, "copied roles");
   const std::string step =
       allowed ? "see weir mirror describe " + mirror.name : allowed.error().message;
-  const std::set<std::string> of_promoted = RolesOfPromotedTopics(image);
   for (const auto& [name, role] : *acls.roles) {
     const security::Role* stored = image.security.roles.Find(name);
     const security::Role here = stored != nullptr ? *stored : security::Role();
@@ -226,12 +211,12 @@ void Accountant::AddRoles(const SourceAcls& acls) const {
     }
     for (const std::string& member : here.members) {
       if (std::ranges::binary_search(role.members, member)) continue;
-      // The source may have dropped it because its application has moved here.
       const bool is_revoked =
-          !of_promoted.contains(name) &&
           std::ranges::binary_search(mirror.copied_members, MemberFingerprintOf(name, member));
       account.Add(is_revoked, "role", name,
-                  member + " is a member only here; remove it unless it needs the role here");
+                  member + " is a member only here; remove it" +
+                      (is_revoked ? ", and add it again if it needs the role here"
+                                  : " unless it needs the role here"));
     }
   }
 }
