@@ -41,6 +41,13 @@ kill_all() {
 store=
 trap '[ -z "$store" ] || kill "$store"; for folder in "$work"/*/; do [ ! -f "$folder/dev.json" ] || kill_all "$folder"; done; rm -rf "$work"' EXIT
 
+# The cluster moves to other ports if another program has taken one of its own.
+launch() {
+  weir dev start --dir "$WEIR_FOLDER" "$@" 2> "$work/said" > "$work/started" || { cat "$work/said"; exit 1; }
+  WEIR_BOOTSTRAP=$(sed -n 's/^Bootstrap: *//p' "$work/started")
+  export WEIR_FOLDER WEIR_BOOTSTRAP
+}
+
 # $1: --save or --load, with the folder for its objects.
 serve_bucket() {
   rm -f "$work/endpoint"
@@ -58,9 +65,7 @@ stop_bucket() {
 }
 start() {
   WEIR_FOLDER=$work/$1
-  weir dev start --dir "$WEIR_FOLDER" 2> "$work/said" > "$work/started" || { cat "$work/said"; exit 1; }
-  WEIR_BOOTSTRAP=$(sed -n 's/^Bootstrap: *//p' "$work/started")
-  export WEIR_FOLDER WEIR_BOOTSTRAP
+  launch
   # ACLs need authorization, and the tests call without a login.
   weir dev stop --dir "$WEIR_FOLDER" 2> /dev/null
   jq '.processes[].command += ["--authorization=enforce", "--super_users=User:ANONYMOUS"]
@@ -68,7 +73,7 @@ start() {
     "$WEIR_FOLDER/dev.json" > "$work/dev.json"
   mv "$work/dev.json" "$WEIR_FOLDER/dev.json"
   serve_bucket --save="$WEIR_FOLDER/bucket"
-  weir dev start --dir "$WEIR_FOLDER" "${bucket[@]}" > /dev/null 2>&1
+  launch "${bucket[@]}"
   # Whatever the time is when the fixture is opened: nothing is too old to stay, nor too new to come.
   weir config set retention.ms=-1 message.timestamp.after.max.ms=9223372036854775807 \
     offsets.retention.minutes=2147483647 offsets.topic.num.partitions=2 \
@@ -332,7 +337,7 @@ pack stopped
 
 # What the same programs answer of that folder, and in it.
 serve_bucket --load="$WEIR_FOLDER/bucket"
-weir dev start --dir "$WEIR_FOLDER" "${bucket[@]}" > /dev/null 2>&1
+launch "${bucket[@]}"
 "$fixture" "$WEIR_BOOTSTRAP" record "$here/session.txt" > "$out/session.txt" 2> "$work/trouble"
 if grep -q '^exit [^0]' "$out/session.txt"; then
   cat "$work/trouble" >&2
