@@ -94,13 +94,15 @@ def main():
             for topic in ("lines", "lines-counts"):
                 old.weir("topic", "create", topic, "-p3", "-r3", "-cremote.storage.enable=true")
             start_application(old, tiers_internal_topics=not options.untiered)
+            send_lines(old, 1)
+            expect_exact_counts(old)
             send_lines(old, options.seconds)
             print_pauses(old)
         with Cluster(store) as new:
             new.boot(1, 2, 3)
             print(new.run("weir", "cluster", "restore", "--yes"))
             new.await_health()
-            assert read_values(new, "lines-counts"), "nothing was counted before the disaster"
+            assert read_values(new, "lines-counts"), "the restore has lost the counts"
             start_application(new, tiers_internal_topics=not options.untiered)
             send_lines(new, 5)
             expect_exact_counts(new)
