@@ -11,7 +11,8 @@
 # are run. --keep leaves the last one's namespace standing.
 #
 # WEIR_BIN and WEIR_RELEASED_BIN are folders laid out as bazel-bin, to save building this version
-# and the released one.
+# and the released one. WEIR_STAGED is a folder from deploy/docker/build.sh --stage, to test the
+# images of another system or of a release.
 set -euo pipefail
 # shellcheck source=deploy/staging.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../../deploy/staging.sh"
@@ -32,6 +33,25 @@ make_images() { # TAG
   done
 }
 
+# MinIO takes each folder in its data directory for a bucket.
+make_minio_image() {
+  command -v minio >/dev/null || die "put a statically linked minio on the PATH"
+  mkdir -p "$work"/minio/{data/events,tmp}
+  cp "$(command -v minio)" "$work/minio"
+  printf 'FROM scratch\nCOPY . /\nENTRYPOINT ["/minio"]\n' >"$work/minio.Dockerfile"
+  "$tools/image" dockerfile minio:dev "$work/minio.Dockerfile" "$work/minio"
+}
+
+# It runs with the image's libraries, which may be newer than this machine's.
+install_command() {
+  local image=$work/command
+  cp -a "$work/context/weir.root" "$image"
+  printf '#!/bin/bash\nexec %q --library-path %q %q "$@"\n' \
+    "$(find "$image" -name 'ld-linux*' -print -quit)" \
+    "$(dirname "$(find "$image" -name libc.so.6)")" "$image/usr/bin/weir" |
+    install /dev/stdin "$work/weir"
+}
+
 # Its programs, among the libraries of this version's images.
 stage_released() {
   local name
@@ -49,8 +69,13 @@ walk=("$work/python/bin/python" -B "$root/tests/kubernetes/walk.py" "$work" "$@"
 stories=$("${walk[@]}" --list)
 "$work/python/bin/python" -B "$root/tests/kubernetes/manifests.py"
 
-"$root/deploy/docker/build.sh" --stage "$work/context" ${WEIR_BIN:+--bin "$WEIR_BIN"}
-cp "$work/context/weir.root/usr/bin/weir" "$work/weir"
+if grep -qx bucket <<<"$stories"; then make_minio_image; fi
+if [ -n "${WEIR_STAGED:-}" ]; then
+  cp -a "$WEIR_STAGED/." "$work/context"
+else
+  "$root/deploy/docker/build.sh" --stage "$work/context" ${WEIR_BIN:+--bin "$WEIR_BIN"}
+fi
+install_command
 make_images dev
 make_images next
 if grep -qx released <<<"$stories"; then
