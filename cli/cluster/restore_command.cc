@@ -95,6 +95,14 @@ void PrintRestoreSection(const Common& common, const std::string& heading, const
   Print(common, listing);
 }
 
+void PrintRestoreWarnings(const RestoreReport& report) {
+  for (const std::string& warning : report.warnings()) {
+    std::cout << '\n'
+              << Terminal::Output().Painted(Colour::kYellow, "Warning: ") << warning << '\n';
+  }
+  std::cout << std::flush;
+}
+
 void PrintRestore(const Common& common, const RestoreReport& report) {
   Listing restored({"topic", "partition", "start_offset", "end_offset", "size", "complete_until"});
   Listing empty({"topic", "partitions"});
@@ -132,11 +140,7 @@ void PrintRestore(const Common& common, const RestoreReport& report) {
   PrintRestoreSection(common, "TOPICS THAT COME BACK EMPTY, BECAUSE THEY WERE NOT TIERED", empty);
   PrintRestoreSection(common, "LOWERED REPLICATION FACTORS, BECAUSE THERE ARE TOO FEW NODES",
                       lowered);
-  for (const std::string& warning : report.warnings()) {
-    std::cout << '\n'
-              << Terminal::Output().Painted(Colour::kYellow, "Warning: ") << warning << '\n';
-  }
-  std::cout << std::flush;
+  PrintRestoreWarnings(report);
 }
 
 host::Task<int> AwaitActiveNodes(Cluster& cluster, Common common, int count) {
@@ -164,18 +168,28 @@ host::Task<client::Outcome<RestoreReport>> CallRestore(Cluster& cluster, Restore
   });
 }
 
-int ReportAlreadyRestored(const Common& common) {
+int ReportIncompleteBackup() {
+  return Complain("the cluster is restored, but its backup lacks objects: see the warnings above");
+}
+
+int ReportAlreadyRestored(const Common& common, const RestoreReport& report) {
+  const bool is_damaged = report.damaged_partition_count() > 0;
   if (common.for_programs()) {
-    PrintObject(common, {{"status", "already restored"}});
-  } else {
-    std::cout << "This cluster is already restored, so nothing was changed.\n";
+    PrintObject(common, {{"status", "already restored"},
+                         {"warnings", ListOf(report.warnings())},
+                         {"damaged_partitions", report.damaged_partition_count()}});
+    return is_damaged ? kFailed : kOk;
   }
-  return kOk;
+  std::cout << "This cluster is already restored, so nothing was changed.\n";
+  PrintRestoreWarnings(report);
+  return is_damaged ? ReportIncompleteBackup() : kOk;
 }
 
 int ReportRestored(const Common& common, const RestoreReport& preview,
                    const RestoreReport& restored) {
   // A retry found that the first attempt had succeeded, but its response was lost.
+  if (restored.already_restored() && restored.damaged_partition_count() > 0)
+    return ReportAlreadyRestored(common, restored);
   const RestoreReport& report = restored.already_restored() ? preview : restored;
   const bool is_damaged = report.damaged_partition_count() > 0;
   if (common.for_programs()) {
@@ -189,10 +203,7 @@ int ReportRestored(const Common& common, const RestoreReport& preview,
     std::cout << "\nSome objects of the backup are missing or corrupt. This was restored:\n\n";
     PrintRestore(common, report);
   }
-  if (is_damaged)
-    return Complain(
-        "the cluster is restored, but the bucket lacks objects of the partitions above: see weir "
-        "bucket status");
+  if (is_damaged) return ReportIncompleteBackup();
   std::cout << "\nThe cluster is restored. Check it with 'weir cluster health', and start the "
                "clients.\n";
   return kOk;
@@ -210,7 +221,7 @@ host::Task<int> RestoreCluster(Cluster& cluster, Common common, RestoreOptions o
   request.set_rewind_all_groups(options.rewind_all);
   const auto preview = co_await CallRestore(cluster, request, true);
   if (!preview) co_return Complain(preview.error());
-  if (preview->already_restored()) co_return ReportAlreadyRestored(common);
+  if (preview->already_restored()) co_return ReportAlreadyRestored(common, *preview);
   const bool has_choice =
       options.backup.has_choice() || options.rewind_all || !options.rewind.empty();
   if (has_choice && preview->backup().empty()) {

@@ -338,5 +338,36 @@ TEST_F(RestorePoint, StillReportsALostTailAfterAnInterruption) {
   EXPECT_EQ(site.Restore().damaged_partition_count(), damaged);
 }
 
+TEST_F(RestorePoint, ReportsALostTailToARepeatedRestoreUntilTheBackupExpires) {
+  OverlapTransactions();
+  const auto bucket = CopyOfBucket();
+  for (const std::string& key : bucket->KeysContaining("/tails/")) bucket->Corrupt(key, 20);
+  Site site(2, bucket);
+  const int32_t damaged = site.Restore().damaged_partition_count();
+  ASSERT_GT(damaged, 0);
+  const RestoreClusterResponse repeated = site.Restore();
+  EXPECT_TRUE(repeated.already_restored());
+  EXPECT_EQ(repeated.damaged_partition_count(), damaged);
+  EXPECT_THAT(repeated.warnings(), testing::Contains(HasSubstr("Objects of debits/0")));
+  site.cluster.world().RunFor(60 * kLossWindow);
+  EXPECT_THAT(site.Restore().warnings(), ElementsAre(HasSubstr("has expired")));
+}
+
+TEST_F(RestorePoint, CountsALostTailInATopicFromTheRestoredBackup) {
+  OverlapTransactions();
+  const auto bucket = CopyOfBucket();
+  for (const std::string& key : bucket->KeysContaining("/tails/")) bucket->Corrupt(key, 20);
+  Site site(2, bucket);
+  admin::v1::RestoreTopicRequest request;
+  request.set_topic("debits");
+  request.set_new_topic("copy");
+  // The restore's own copy of the backup has the original's time, and is preferred.
+  request.mutable_backup()->set_before_ms(site.Restore().backed_up_at_ms() + 1);
+  const auto copied = site.Try<admin::v1::RestoreTopicResponse>("Restores/RestoreTopic", request);
+  ASSERT_TRUE(copied) << copied.error().message;
+  ASSERT_TRUE(copied->done());
+  EXPECT_EQ(copied->damaged_count(), 3);
+}
+
 }  // namespace
 }  // namespace weir::cluster

@@ -48,6 +48,7 @@ TEST_F(Restore, BringsBackRecordsSettingsAndAccounts) {
   site.Produce("orders", Numbers(10, 12));
   EXPECT_EQ(site.Read("orders"), Numbers(0, 12));
   EXPECT_TRUE(site.Restore().already_restored());
+  EXPECT_EQ(site.Restore().damaged_partition_count(), 0);
   EXPECT_TRUE(site.cluster.RunUntilHealthy(seconds(30))) << site.cluster.Ailments();
 }
 

@@ -100,14 +100,15 @@ std::vector<std::string> WarningsOf(const MissingOffsets& missing, const Backup&
                               id.index, " are missing or corrupt, so its offsets ", offsets,
                               backup.CutOf(id).lost_tail == OffsetRange()
                                   ? " may be unreadable."
-                                  : " are affected. The last of them are cut off, unless you put "
-                                    "the objects back before the restore."));
+                                  : " are affected, and the last of them are cut off."));
   }
   if (missing.empty()) return warnings;
   warnings.push_back(
       Concat("This backup is incomplete in ", missing.size(),
              " of its partitions. If only a manifest is lost, the cluster rebuilds it. Otherwise "
-             "put the objects back, or choose another of weir bucket backups with --backup."));
+             "put the objects back, or choose another of weir bucket backups with --backup. "
+             "Once a cluster's restore has begun, only weir topic restore from a backup of the old "
+             "cluster brings back offsets that were cut off."));
   return warnings;
 }
 

@@ -64,6 +64,29 @@ host::Task<Result<void>> CheckObjects(host::Host host, Backup& backup,
   co_return Result<void>();
 }
 
+// The caller may never have seen the response of the attempt that completed the restore.
+host::Task<Result<Restorer::Response>> DescribeCompletedRestore(host::Host host,
+                                                                BucketClaim claim) {
+  Restorer::Response response;
+  response.set_already_restored(true);
+  const auto names = co_await ListBackups(*host.objects, claim.origin);
+  if (!names) co_return std::unexpected(names.error());
+  const auto first = std::ranges::find(*names, claim.restore_count, &BackupName::restore_count);
+  if (first != names->end()) {
+    auto backup = co_await LoadBackup(host, claim.origin, *first);
+    if (!backup) co_return std::unexpected(backup.error());
+    const bool is_restored_copy = backup->image.bucket.restore_count < claim.restore_count;
+    if (is_restored_copy) {
+      CO_RETURN_IF_ERROR(co_await CheckObjects(host, *backup, response));
+      co_return response;
+    }
+  }
+  response.add_warnings(
+      "The restored backup has expired, so it is not known whether it was complete. See the log of "
+      "the node that restored it.");
+  co_return response;
+}
+
 }  // namespace
 
 const metadata::Image& Restorer::image() const { return with_.core->image(); }
@@ -73,9 +96,10 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
   if (auto current = co_await controller_.CatchUp(); !current)
     co_return NotAttempted(current.error().message);
   if (image().bucket.restore_count > 0 && !image().bucket.is_restoring) {
-    Response response;
-    response.set_already_restored(true);
-    co_return response;
+    const auto response = co_await DescribeCompletedRestore(scope_.host(), image().bucket);
+    if (response) co_return *response;
+    co_return NotAttempted("this cluster is already restored, but its backup cannot be checked: " +
+                           response.error().message);
   }
   if (!image().bucket.is_restoring) {
     if (auto fit = metadata::RequireRestorable(image()); !fit) {
@@ -161,6 +185,7 @@ host::Task<Answer<Restorer::Response>> Restorer::Restore(BucketClaim claim, Requ
   if (!checked) co_return Interrupted(checked.error().message);
   LOG(INFO) << "restoring cluster " << backup->content.image.cluster_id << " from "
             << with_.host.objects->location();
+  for (const std::string& warning : response->warnings()) LOG(WARNING) << warning;
   Answer<void> step = co_await RestoreMetadataAndSchemas(claim, backup->content);
   if (step) step = co_await RestoreOffsets(RestoredOffsets(backup->content));
   if (step) step = co_await RestoreOffsets(RestoredQueueStates(backup->content));

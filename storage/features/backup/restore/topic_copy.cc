@@ -98,10 +98,10 @@ host::Task<Result<void>> TopicCopy::CopyPartition(PartitionId id) {
     }
   }
   if (!step) co_return step;
-  const int64_t missing_before = backup_.CutOf(id).missing_count;
   step = co_await AdoptTail(scope_.host(), TailFolder(origin_, marker_.backup), backup_, id,
                             marker_.copy);
-  damaged_count_ += backup_.CutOf(id).missing_count - missing_before;
+  const OffsetRange lost_tail = backup_.CutOf(id).lost_tail;
+  damaged_count_ += lost_tail.end - lost_tail.start;
   co_return step;
 }
 
