@@ -117,12 +117,10 @@ host::Task<int> RestoreTopic(Cluster& cluster, Common common, TopicRestoreOption
   request.mutable_backup()->set_id(preview->backup());
   const auto restored = co_await AwaitTopicRestore(cluster, request, !common.for_programs());
   if (!restored) co_return Complain(restored.error());
-  // A node that did not make the copy, or has restarted since, knows only that it is done.
-  const int64_t damaged_count = (restored->backup().empty() ? preview : restored)->damaged_count();
-  if (common.for_programs()) PrintTopicRestore(common, *preview, damaged_count);
-  if (damaged_count > 0) {
+  if (common.for_programs()) PrintTopicRestore(common, *preview, restored->damaged_count());
+  if (restored->damaged_count() > 0) {
     co_return Complain("the topic " + name + " is restored without " +
-                       std::to_string(damaged_count) +
+                       std::to_string(restored->damaged_count()) +
                        " offsets, whose objects are missing or corrupt; see weir bucket scrub");
   }
   if (!common.for_programs()) std::cout << "\nThe topic " << name << " is restored.\n";

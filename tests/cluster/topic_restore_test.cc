@@ -156,6 +156,25 @@ TEST_F(TopicRestore, CountsTheOffsetsOfADamagedObject) {
   EXPECT_EQ(tier::DecodeRoot(log.root)->damaged.size(), 1U);
 }
 
+TEST_F(TopicRestore, CountsDamagedOffsetsOfACopyThatTheNodeHasForgotten) {
+  ProduceObjects(2);
+  old_->Configure({{"transaction.state.log.num.partitions", "2"}});
+  Clients clients(*old_);
+  clients.Write(clients.Start("shop"), "orders", "open");
+  ProduceObjects(1);
+  old_->DeleteTopic("orders");
+  old_->PassLossWindow();
+  bucket_->Corrupt(bucket_->KeysContaining("/data/").at(1), 70);
+  for (const std::string& key : bucket_->KeysContaining("/tails/")) bucket_->objects().erase(key);
+  RestoreTopicRequest request = RequestFor("orders", "first");
+  const RestoreTopicResponse first = Complete(request);
+  EXPECT_EQ(first.damaged_count(), 10 + 11);
+  // A node remembers only its latest copy.
+  Complete(RequestFor("orders", "second"));
+  request.set_topic_id(first.topic_id());
+  EXPECT_EQ(Complete(request).damaged_count(), 10 + 11);
+}
+
 TEST_F(TopicRestore, WarnsThatTieringWasBeingTurnedOff) {
   old_->cluster.Kill("node-3");
   old_->cluster.world().RunFor(std::chrono::seconds(10));

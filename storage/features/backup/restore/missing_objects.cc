@@ -100,15 +100,16 @@ std::vector<std::string> WarningsOf(const MissingOffsets& missing, const Backup&
                               id.index, " are missing or corrupt, so its offsets ", offsets,
                               backup.CutOf(id).lost_tail == OffsetRange()
                                   ? " may be unreadable."
-                                  : " are affected, and the last of them are cut off."));
+                                  : Concat(" are affected, and it is cut off at ",
+                                           backup.CutOf(id).lost_tail.start, ".")));
   }
   if (missing.empty()) return warnings;
   warnings.push_back(
       Concat("This backup is incomplete in ", missing.size(),
              " of its partitions. If only a manifest is lost, the cluster rebuilds it. Otherwise "
              "put the objects back, or choose another of weir bucket backups with --backup. "
-             "Once a cluster's restore has begun, only weir topic restore from a backup of the old "
-             "cluster brings back offsets that were cut off."));
+             "Once a cluster's restore has begun, another backup or offsets that were cut off need "
+             "weir topic restore, from a backup of the old cluster."));
   return warnings;
 }
 

@@ -20,6 +20,7 @@
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/backup/restore/tail_adoption.h"
 #include "storage/features/tiering/core/data_object.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/stored_backup/backup_objects.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
@@ -37,7 +38,28 @@ std::unexpected<Refusal> NotBegun(const Error& error) {
 std::unexpected<Refusal> NameIsTaken(const std::string& name) {
   return Refuse(
       ErrorCode::kTopicAlreadyExists,
-      "the topic " + name + " exists: restore it under another name with --as, or delete it first");
+      "the topic " + name +
+          " exists: restore it under another name with --as, or delete it first. If an interrupted "
+          "restore has created it, that restore has ended, and may have left out damaged objects");
+}
+
+// For a node that did not make the copy, or has restarted since. `source` has only that topic's
+// cuts.
+TopicRestorer::Response DescribeCompletedCopy(const metadata::Image& image, const TopicId& copy,
+                                              const Backup& source) {
+  int64_t damaged_count = 0;
+  for (const auto& [id, cut] : source.cuts)
+    damaged_count += cut.lost_tail.end - cut.lost_tail.start;
+  for (const auto& [id, log] : image.remote_logs) {
+    if (id.topic != copy) continue;
+    const Root root = DecodeRoot(log.root).value_or(Root());
+    for (const auto& [start, end] : root.damaged) damaged_count += end - start;
+  }
+  TopicRestorer::Response response;
+  response.set_topic_id(copy.ToBytes());
+  response.set_done(true);
+  response.set_damaged_count(damaged_count);
+  return response;
 }
 
 }  // namespace
@@ -95,24 +117,23 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
   CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
   // With its marker, the topic may still lack partitions.
   const TopicId* existing = image().topic_ids.Find(request.new_topic());
+  std::optional<TopicId> completed;
   if (existing != nullptr &&
       std::ranges::count(*markers, *existing, &TopicRestoreMarker::copy) == 0) {
     if (existing->ToBytes() != request.topic_id()) co_return NameIsTaken(request.new_topic());
-    Response response;
-    response.set_topic_id(request.topic_id());
-    response.set_done(true);
-    co_return response;
+    completed = *existing;
   }
   auto source = co_await FindSource(request);
   if (!source) co_return std::unexpected(source.error());
   // The copy finds a damaged tail by itself, and counts it.
-  if (request.validate_only()) {
+  if (request.validate_only() || completed) {
     std::erase_if(source->backup.cuts,
                   [&](const auto& cut) { return cut.first.topic != source->topic; });
     const auto dropped = co_await DropDamagedTails(
         scope_.host(), TailFolder(image().bucket.origin, source->name), source->backup);
     if (!dropped) co_return NotBegun(dropped.error());
   }
+  if (completed) co_return DescribeCompletedCopy(image(), *completed, source->backup);
   Response response = PreviewTopicRestore(source->backup, source->topic, image());
   AddExpiryWarning(source->backup, source->topic, with_.host.clock.WallNow(), response);
   response.set_backup(TextOf(source->name));
