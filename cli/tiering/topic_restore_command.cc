@@ -121,7 +121,8 @@ host::Task<int> RestoreTopic(Cluster& cluster, Common common, TopicRestoreOption
   if (restored->damaged_count() > 0) {
     co_return Complain("the topic " + name + " is restored without " +
                        std::to_string(restored->damaged_count()) +
-                       " offsets, whose objects are missing or corrupt; see weir bucket scrub");
+                       " offsets, whose objects are missing or corrupt; put them back or choose "
+                       "another backup, and restore it again with --as");
   }
   if (!common.for_programs()) std::cout << "\nThe topic " << name << " is restored.\n";
   co_return kOk;

@@ -156,23 +156,28 @@ TEST_F(TopicRestore, CountsTheOffsetsOfADamagedObject) {
   EXPECT_EQ(tier::DecodeRoot(log.root)->damaged.size(), 1U);
 }
 
-TEST_F(TopicRestore, CountsDamagedOffsetsOfACopyThatTheNodeHasForgotten) {
-  ProduceObjects(2);
-  old_->Configure({{"transaction.state.log.num.partitions", "2"}});
-  Clients clients(*old_);
-  clients.Write(clients.Start("shop"), "orders", "open");
-  ProduceObjects(1);
-  old_->DeleteTopic("orders");
-  old_->PassLossWindow();
-  bucket_->Corrupt(bucket_->KeysContaining("/data/").at(1), 70);
-  for (const std::string& key : bucket_->KeysContaining("/tails/")) bucket_->objects().erase(key);
+TEST_F(TopicRestore, DoesNotVouchForACopyThatTheNodeHasForgotten) {
   RestoreTopicRequest request = RequestFor("orders", "first");
-  const RestoreTopicResponse first = Complete(request);
-  EXPECT_EQ(first.damaged_count(), 10 + 11);
+  request.set_topic_id(Complete(request).topic_id());
+  EXPECT_TRUE(Call(request).value().done());
   // A node remembers only its latest copy.
   Complete(RequestFor("orders", "second"));
-  request.set_topic_id(first.topic_id());
-  EXPECT_EQ(Complete(request).damaged_count(), 10 + 11);
+  EXPECT_THAT(WhyNot(request), HasSubstr("it is not known whether"));
+}
+
+TEST_F(TopicRestore, DoesNotVouchForATopicThatAnEarlierAttemptCreated) {
+  bucket_->Intercept([&](const sim::BucketRequest& request) {
+    return request.operation == sim::BucketOperation::kDelete &&
+                   request.key.contains("/topic-restores/") &&
+                   old_->cluster.metadata().TopicNamed("copy") != nullptr
+               ? std::optional(sim::BucketOutcome::kDenied)
+               : std::nullopt;
+  });
+  RestoreTopicRequest request = RequestFor("orders", "copy");
+  request.mutable_backup()->set_id(Complete(request).backup());
+  bucket_->Intercept({});
+  EXPECT_THAT(WhyNot(request), HasSubstr("it is not known whether"));
+  EXPECT_THAT(bucket_->KeysContaining("/topic-restores/"), testing::IsEmpty());
 }
 
 TEST_F(TopicRestore, WarnsThatTieringWasBeingTurnedOff) {

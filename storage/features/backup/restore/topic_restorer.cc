@@ -20,7 +20,6 @@
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/backup/restore/tail_adoption.h"
 #include "storage/features/tiering/core/data_object.h"
-#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/stored_backup/backup_objects.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
@@ -43,23 +42,13 @@ std::unexpected<Refusal> NameIsTaken(const std::string& name) {
           "restore has created it, that restore has ended, and may have left out damaged objects");
 }
 
-// For a node that did not make the copy, or has restarted since. `source` has only that topic's
-// cuts.
-TopicRestorer::Response DescribeCompletedCopy(const metadata::Image& image, const TopicId& copy,
-                                              const Backup& source) {
-  int64_t damaged_count = 0;
-  for (const auto& [id, cut] : source.cuts)
-    damaged_count += cut.lost_tail.end - cut.lost_tail.start;
-  for (const auto& [id, log] : image.remote_logs) {
-    if (id.topic != copy) continue;
-    const Root root = DecodeRoot(log.root).value_or(Root());
-    for (const auto& [start, end] : root.damaged) damaged_count += end - start;
-  }
-  TopicRestorer::Response response;
-  response.set_topic_id(copy.ToBytes());
-  response.set_done(true);
-  response.set_damaged_count(damaged_count);
-  return response;
+// Only the attempt that creates a topic knows what it left out: the bucket may have changed since.
+std::unexpected<Refusal> CreatedByAnotherAttempt(const std::string& name) {
+  return Refuse(
+      ErrorCode::kTopicAlreadyExists,
+      "the topic " + name +
+          " is restored, but by an interrupted attempt, so it is not known whether damaged objects "
+          "were left out; to be sure, restore it again under another name with --as");
 }
 
 }  // namespace
@@ -68,8 +57,10 @@ const metadata::Image& TopicRestorer::image() const { return with_.core->image()
 
 host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Run(Request request) {
   if (request.new_topic().empty()) request.set_new_topic(request.topic());
-  CO_RETURN_IF_ERROR(CheckRequest(request));
   if (Continues(request)) co_return co_await AwaitProgress();
+  // A node that has just started does not know yet that its cluster owns the bucket.
+  CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
+  CO_RETURN_IF_ERROR(CheckRequest(request));
   if (!request.validate_only() && job_ && job_->copy) {
     co_return Refuse(ErrorCode::kOperationNotAttempted, "this node is still restoring the topic " +
                                                             job_->request.new_topic() +
@@ -117,23 +108,21 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
   CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
   // With its marker, the topic may still lack partitions.
   const TopicId* existing = image().topic_ids.Find(request.new_topic());
-  std::optional<TopicId> completed;
   if (existing != nullptr &&
       std::ranges::count(*markers, *existing, &TopicRestoreMarker::copy) == 0) {
     if (existing->ToBytes() != request.topic_id()) co_return NameIsTaken(request.new_topic());
-    completed = *existing;
+    co_return CreatedByAnotherAttempt(request.new_topic());
   }
   auto source = co_await FindSource(request);
   if (!source) co_return std::unexpected(source.error());
   // The copy finds a damaged tail by itself, and counts it.
-  if (request.validate_only() || completed) {
+  if (request.validate_only()) {
     std::erase_if(source->backup.cuts,
                   [&](const auto& cut) { return cut.first.topic != source->topic; });
     const auto dropped = co_await DropDamagedTails(
         scope_.host(), TailFolder(image().bucket.origin, source->name), source->backup);
     if (!dropped) co_return NotBegun(dropped.error());
   }
-  if (completed) co_return DescribeCompletedCopy(image(), *completed, source->backup);
   Response response = PreviewTopicRestore(source->backup, source->topic, image());
   AddExpiryWarning(source->backup, source->topic, with_.host.clock.WallNow(), response);
   response.set_backup(TextOf(source->name));
@@ -234,15 +223,19 @@ host::Task<Answer<void>> TopicRestorer::CopyAndCreate(TopicCopy& copy) {
                      Concat("the topic is not restored: ", copied.error().message,
                             is_lasting ? "; choose another backup" : "; run it again to go on"));
   }
+  CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
   const TopicId* existing = image().topic_ids.Find(marker.name);
   if (existing != nullptr && *existing != marker.copy) co_return NameIsTaken(marker.name);
+  const bool was_created = existing != nullptr;
   const metadata::Topic topic{marker.copy, marker.name, with_.host.clock.WallNow()};
   const std::vector<MetadataBatch> batches =
       TopicBatches(copy.backup(), marker.source, topic, image());
   CO_RETURN_IF_ERROR(co_await controller_.RestoreMetadata(image().bucket, batches));
-  LOG(INFO) << "restored the topic " << marker.name << " from the backup " << TextOf(marker.backup);
+  LOG(INFO) << "restored the topic " << marker.name << " from the backup " << TextOf(marker.backup)
+            << ", in which " << copy.damaged_count() << " offsets are damaged";
   const auto unmarked = co_await DeleteObject(scope_.store(), marker.Key(image().bucket.origin));
   LOG_IF(WARNING, !unmarked) << "its marker stays for a day: " << unmarked.error();
+  if (was_created) co_return CreatedByAnotherAttempt(marker.name);
   co_return Answer<void>();
 }
 
