@@ -188,7 +188,7 @@ int ReportAlreadyRestored(const Common& common, const RestoreReport& report) {
 int ReportRestored(const Common& common, const RestoreReport& preview,
                    const RestoreReport& restored) {
   // A retry found that the first attempt had succeeded, but its response was lost.
-  if (restored.already_restored() && restored.damaged_partition_count() > 0)
+  if (restored.already_restored() && !restored.warnings().empty())
     return ReportAlreadyRestored(common, restored);
   const RestoreReport& report = restored.already_restored() ? preview : restored;
   const bool is_damaged = report.damaged_partition_count() > 0;

@@ -165,19 +165,29 @@ TEST_F(TopicRestore, DoesNotVouchForACopyThatTheNodeHasForgotten) {
   EXPECT_THAT(WhyNot(request), HasSubstr("it is not known whether"));
 }
 
-TEST_F(TopicRestore, DoesNotVouchForATopicThatAnEarlierAttemptCreated) {
-  bucket_->Intercept([&](const sim::BucketRequest& request) {
-    return request.operation == sim::BucketOperation::kDelete &&
-                   request.key.contains("/topic-restores/") &&
-                   old_->cluster.metadata().TopicNamed("copy") != nullptr
-               ? std::optional(sim::BucketOutcome::kDenied)
-               : std::nullopt;
-  });
-  RestoreTopicRequest request = RequestFor("orders", "copy");
-  request.mutable_backup()->set_id(Complete(request).backup());
-  bucket_->Intercept({});
-  EXPECT_THAT(WhyNot(request), HasSubstr("it is not known whether"));
-  EXPECT_THAT(bucket_->KeysContaining("/topic-restores/"), testing::IsEmpty());
+TEST_F(TopicRestore, VouchesForTheTopicOfAnEarlierAttemptOnlyIfItLacksNothing) {
+  old_->Configure({{"transaction.state.log.num.partitions", "2"}});
+  Clients clients(*old_);
+  clients.Write(clients.Start("shop"), "orders", "open");
+  ProduceObjects(1);
+  old_->DeleteTopic("orders");
+  old_->PassLossWindow();
+  for (const std::string lost : {"nothing", "tails"}) {
+    auto saved = bucket_->objects();
+    for (const std::string& key : bucket_->KeysContaining("/" + lost + "/"))
+      bucket_->objects().erase(key);
+    bucket_->Intercept([&](const sim::BucketRequest& request) {
+      const bool removes_marker = request.operation == sim::BucketOperation::kDelete &&
+                                  old_->cluster.metadata().TopicNamed(lost) != nullptr;
+      return removes_marker ? std::optional(sim::BucketOutcome::kDenied) : std::nullopt;
+    });
+    const RestoreTopicRequest request = RequestFor("orders", lost);
+    Complete(request);
+    bucket_->Intercept({});
+    bucket_->objects().merge(saved);
+    EXPECT_THAT(WhyNot(request), HasSubstr(lost == "tails" ? "it is not known" : "accepted"));
+    EXPECT_THAT(bucket_->KeysContaining("/topic-restores/"), testing::IsEmpty());
+  }
 }
 
 TEST_F(TopicRestore, WarnsThatTieringWasBeingTurnedOff) {

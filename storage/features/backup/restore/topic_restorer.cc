@@ -20,6 +20,7 @@
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/backup/restore/tail_adoption.h"
 #include "storage/features/tiering/core/data_object.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/stored_backup/backup_objects.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
@@ -39,16 +40,31 @@ std::unexpected<Refusal> NameIsTaken(const std::string& name) {
       ErrorCode::kTopicAlreadyExists,
       "the topic " + name +
           " exists: restore it under another name with --as, or delete it first. If an interrupted "
-          "restore has created it, that restore has ended, and may have left out damaged objects");
+          "restore has created it, it may be incomplete");
 }
 
-// Only the attempt that creates a topic knows what it left out: the bucket may have changed since.
+// What another attempt left out is not stored, and the bucket may have changed since.
 std::unexpected<Refusal> CreatedByAnotherAttempt(const std::string& name) {
   return Refuse(
       ErrorCode::kTopicAlreadyExists,
       "the topic " + name +
           " is restored, but by an interrupted attempt, so it is not known whether damaged objects "
           "were left out; to be sure, restore it again under another name with --as");
+}
+
+// The controller keeps the logs of the attempt that comes first. If the topic existed before this
+// one's commit, new records or a discard could hide what it lacks, so its logs must be unchanged.
+bool HoldsCopy(const metadata::Image& image, const TopicCopy& copy, bool existed) {
+  for (const auto& [id, copied] : copy.backup().image.remote_logs) {
+    if (id.topic != copy.marker().source || RestoredLog(copy.backup(), id) == nullptr) continue;
+    const metadata::RemoteLog* log = image.remote_logs.Find({copy.marker().copy, id.index});
+    if (log == nullptr || log->end < copied.end) return false;
+    if (existed && (log->end != copied.end || log->bytes != copied.bytes)) return false;
+    const OffsetRanges damaged = DecodeRoot(log->root).value_or(Root()).damaged;
+    if (!damaged.empty() && damaged != DecodeRoot(copied.root).value_or(Root()).damaged)
+      return false;
+  }
+  return true;
 }
 
 }  // namespace
@@ -226,16 +242,17 @@ host::Task<Answer<void>> TopicRestorer::CopyAndCreate(TopicCopy& copy) {
   CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
   const TopicId* existing = image().topic_ids.Find(marker.name);
   if (existing != nullptr && *existing != marker.copy) co_return NameIsTaken(marker.name);
-  const bool was_created = existing != nullptr;
+  const bool existed = existing != nullptr;
   const metadata::Topic topic{marker.copy, marker.name, with_.host.clock.WallNow()};
   const std::vector<MetadataBatch> batches =
       TopicBatches(copy.backup(), marker.source, topic, image());
   CO_RETURN_IF_ERROR(co_await controller_.RestoreMetadata(image().bucket, batches));
+  const bool holds_copy = HoldsCopy(image(), copy, existed);
   LOG(INFO) << "restored the topic " << marker.name << " from the backup " << TextOf(marker.backup)
             << ", in which " << copy.damaged_count() << " offsets are damaged";
   const auto unmarked = co_await DeleteObject(scope_.store(), marker.Key(image().bucket.origin));
   LOG_IF(WARNING, !unmarked) << "its marker stays for a day: " << unmarked.error();
-  if (was_created) co_return CreatedByAnotherAttempt(marker.name);
+  if (!holds_copy) co_return CreatedByAnotherAttempt(marker.name);
   co_return Answer<void>();
 }
 
