@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/host/relay.h"
 #include "storage/features/backup/access_rules.h"
 #include "storage/features/backup/collect/group_backup_service.h"
 #include "storage/features/backup/collect/take_backup.h"
@@ -45,9 +46,21 @@ BackupFeature::BackupFeature(const storage::ShardCore& core, ShardTier& tier)
   tier.WriteBackupsWith(std::bind_front(&State::Write, state_));
 }
 
-host::Methods BackupFeature::ClientMethods() {
+void BackupFeature::Start(storage::FeaturePorts& /*ports*/) {
+  if (shards_.front() != this) return;
   const ShardTier::Parts& parts = tier_.parts();
-  return RestoreMethods({parts.host, &core_, parts.config.maintenance_bytes / 2});
+  restore_methods_ = RestoreMethods({parts.host, &core_, parts.config.maintenance_bytes / 2});
+}
+
+// A call may arrive on any thread, and must find the copy that the previous call has begun.
+host::Methods BackupFeature::ClientMethods() {
+  const BackupFeature& first = *shards_.front();
+  host::Methods methods;
+  for (const auto& [name, method] : first.restore_methods_) {
+    methods[name] = host::ServedOn(first.core_.host.strand, core_.host.strand,
+                                   &std::get<host::UnaryMethod>(method));
+  }
+  return methods;
 }
 
 host::Methods BackupFeature::InternalMethods() {

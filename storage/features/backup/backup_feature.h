@@ -16,6 +16,7 @@ class BackupFeature final : public storage::FeatureOf<BackupFeature> {
   // `tier` outlives it.
   BackupFeature(const storage::ShardCore& core, ShardTier& tier);
 
+  void Start(storage::FeaturePorts& ports) override;
   host::Methods ClientMethods() override;
   host::Methods InternalMethods() override;
   access::RuleTable AccessRules() const override;
@@ -26,6 +27,7 @@ class BackupFeature final : public storage::FeatureOf<BackupFeature> {
   ShardTier& tier_;
   // The tier shares it, because a backup's tasks last until the replicas are destroyed.
   const std::shared_ptr<State> state_;
+  host::Methods restore_methods_;
 };
 
 }  // namespace weir::tier
