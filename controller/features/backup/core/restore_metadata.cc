@@ -129,6 +129,10 @@ class DraftedRestoration final : private Restoration {
 
   Answer<void> RestoreConfig(const Record& record) {
     const metadata::ConfigKey key = metadata::KeyOf(record.config());
+    // An operator may have changed the topic's settings since an earlier attempt created it.
+    if (key.scope == ConfigScope::kTopic &&
+        !IsNew(TopicId::Parse(key.resource).value_or(TopicId())))
+      return {};
     if (auto allowed = CheckSettingLevel(draft_.image(), key.key); !allowed) {
       return RefuseRecord(allowed.error().message);
     }
