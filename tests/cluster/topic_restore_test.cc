@@ -42,6 +42,17 @@ class TopicRestore : public Restore {
     ADD_FAILURE() << "the restore does not end";
     return {};
   }
+  RestoreTopicResponse CompleteButKeepMarker(const RestoreTopicRequest& restore) {
+    bucket_->Intercept([&](const sim::BucketRequest& request) {
+      const bool removes_marker =
+          request.operation == sim::BucketOperation::kDelete &&
+          old_->cluster.metadata().TopicNamed(restore.new_topic()) != nullptr;
+      return removes_marker ? std::optional(sim::BucketOutcome::kDenied) : std::nullopt;
+    });
+    const RestoreTopicResponse response = Complete(restore);
+    bucket_->Intercept({});
+    return response;
+  }
   std::string WhyNot(const RestoreTopicRequest& request) {
     const auto response = Call(request);
     return response ? "it was accepted" : response.error().message;
@@ -159,7 +170,8 @@ TEST_F(TopicRestore, CountsTheOffsetsOfADamagedObject) {
 TEST_F(TopicRestore, DoesNotVouchForACopyThatTheNodeHasForgotten) {
   RestoreTopicRequest request = RequestFor("orders", "first");
   request.set_topic_id(Complete(request).topic_id());
-  EXPECT_TRUE(Call(request).value().done());
+  // The calls arrive on different threads of the node.
+  for (int i = 0; i < 10; ++i) EXPECT_TRUE(Call(request));
   // A node remembers only its latest copy.
   Complete(RequestFor("orders", "second"));
   EXPECT_THAT(WhyNot(request), HasSubstr("it is not known whether"));
@@ -176,18 +188,41 @@ TEST_F(TopicRestore, VouchesForTheTopicOfAnEarlierAttemptOnlyIfItLacksNothing) {
     auto saved = bucket_->objects();
     for (const std::string& key : bucket_->KeysContaining("/" + lost + "/"))
       bucket_->objects().erase(key);
-    bucket_->Intercept([&](const sim::BucketRequest& request) {
-      const bool removes_marker = request.operation == sim::BucketOperation::kDelete &&
-                                  old_->cluster.metadata().TopicNamed(lost) != nullptr;
-      return removes_marker ? std::optional(sim::BucketOutcome::kDenied) : std::nullopt;
-    });
     const RestoreTopicRequest request = RequestFor("orders", lost);
-    Complete(request);
-    bucket_->Intercept({});
+    CompleteButKeepMarker(request);
     bucket_->objects().merge(saved);
     EXPECT_THAT(WhyNot(request), HasSubstr(lost == "tails" ? "it is not known" : "accepted"));
     EXPECT_THAT(bucket_->KeysContaining("/topic-restores/"), testing::IsEmpty());
   }
+}
+
+TEST_F(TopicRestore, UsesANewIdWhenRepeatedAfterADeletion) {
+  RestoreTopicRequest request = RequestFor("orders", "copy");
+  const RestoreTopicResponse first = CompleteButKeepMarker(request);
+  request.mutable_backup()->set_id(first.backup());
+  old_->DeleteTopic("copy");
+  EXPECT_NE(Complete(request).topic_id(), first.topic_id());
+  EXPECT_EQ(old_->Read("copy"), Numbers(0, 10));
+}
+
+TEST_F(TopicRestore, KeepsChangedSettingsWhenRepeated) {
+  RestoreTopicRequest request = RequestFor("orders", "copy");
+  request.set_retention_ms(123456789);
+  request.mutable_backup()->set_id(CompleteButKeepMarker(request).backup());
+  old_->Configure({{"retention.ms", "-1"}}, "configs/topics/copy");
+  EXPECT_THAT(WhyNot(request), HasSubstr("with another retention"));
+  const metadata::Image& image = old_->cluster.metadata();
+  EXPECT_EQ(*image.configs.Find({metadata::ConfigScope::kTopic,
+                                 image.TopicNamed("copy")->id.ToString(), "retention.ms"}),
+            "-1");
+}
+
+TEST_F(TopicRestore, NoticesATrimWhenRepeated) {
+  RestoreTopicRequest request = RequestFor("orders", "copy");
+  request.mutable_backup()->set_id(CompleteButKeepMarker(request).backup());
+  old_->PassLossWindow();
+  old_->Trim("copy", 5);
+  EXPECT_THAT(WhyNot(request), HasSubstr("it is not known"));
 }
 
 TEST_F(TopicRestore, WarnsThatTieringWasBeingTurnedOff) {

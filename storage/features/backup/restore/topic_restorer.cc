@@ -53,18 +53,36 @@ std::unexpected<Refusal> CreatedByAnotherAttempt(const std::string& name) {
 }
 
 // The controller keeps the logs of the attempt that comes first. If the topic existed before this
-// one's commit, new records or a discard could hide what it lacks, so its logs must be unchanged.
+// one's commit, new records, a trim or a discard could hide what it lacks, so its logs must be
+// unchanged.
 bool HoldsCopy(const metadata::Image& image, const TopicCopy& copy, bool existed) {
   for (const auto& [id, copied] : copy.backup().image.remote_logs) {
     if (id.topic != copy.marker().source || RestoredLog(copy.backup(), id) == nullptr) continue;
     const metadata::RemoteLog* log = image.remote_logs.Find({copy.marker().copy, id.index});
     if (log == nullptr || log->end < copied.end) return false;
-    if (existed && (log->end != copied.end || log->bytes != copied.bytes)) return false;
+    if (existed &&
+        (log->start != copied.start || log->end != copied.end || log->bytes != copied.bytes))
+      return false;
     const OffsetRanges damaged = DecodeRoot(log->root).value_or(Root()).damaged;
     if (!damaged.empty() && damaged != DecodeRoot(copied.root).value_or(Root()).damaged)
       return false;
   }
   return true;
+}
+
+// An id is never used twice: a replica that missed the topic's deletion would keep its old records.
+std::string UsedIdKey(const ClusterId& origin, const TopicId& id) {
+  return Concat(origin, "/restored-topic-ids/", id);
+}
+
+host::Task<Answer<bool>> IsIdUsed(host::ObjectStore& store, ClusterId origin, TopicId id) {
+  ListingPages pages(store, {.prefix = UsedIdKey(origin, id)});
+  while (pages.has_more()) {
+    const auto page = co_await pages.Next();
+    if (!page) co_return NotBegun(page.error());
+    if (!page->objects.empty()) co_return true;
+  }
+  co_return false;
 }
 
 }  // namespace
@@ -219,7 +237,11 @@ host::Task<Answer<TopicRestoreMarker>> TopicRestorer::ChooseMarker(TopicRestoreM
     return each.source == wanted.source && each.backup == wanted.backup &&
            each.Age(wanted.written_at) < TopicRestoreMarker::kLifetime / 2;
   });
-  if (same != markers->end()) wanted = *same;
+  if (same != markers->end()) {
+    const auto is_used = co_await IsIdUsed(scope_.store(), origin, same->copy);
+    if (!is_used) co_return std::unexpected(is_used.error());
+    if (!*is_used || image().topics.Contains(same->copy)) wanted = *same;
+  }
   const TopicId* existing = image().topic_ids.Find(wanted.name);
   if (existing != nullptr && *existing != wanted.copy) co_return NameIsTaken(wanted.name);
   for (const TopicRestoreMarker& other : *markers) {
@@ -239,21 +261,48 @@ host::Task<Answer<void>> TopicRestorer::CopyAndCreate(TopicCopy& copy) {
                      Concat("the topic is not restored: ", copied.error().message,
                             is_lasting ? "; choose another backup" : "; run it again to go on"));
   }
-  CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
-  const TopicId* existing = image().topic_ids.Find(marker.name);
-  if (existing != nullptr && *existing != marker.copy) co_return NameIsTaken(marker.name);
-  const bool existed = existing != nullptr;
-  const metadata::Topic topic{marker.copy, marker.name, with_.host.clock.WallNow()};
-  const std::vector<MetadataBatch> batches =
-      TopicBatches(copy.backup(), marker.source, topic, image());
-  CO_RETURN_IF_ERROR(co_await controller_.RestoreMetadata(image().bucket, batches));
-  const bool holds_copy = HoldsCopy(image(), copy, existed);
-  LOG(INFO) << "restored the topic " << marker.name << " from the backup " << TextOf(marker.backup)
-            << ", in which " << copy.damaged_count() << " offsets are damaged";
+  const auto existed = co_await Create(copy);
+  if (!existed) co_return std::unexpected(existed.error());
+  const bool holds_copy = HoldsCopy(image(), copy, *existed);
+  LOG_IF(INFO, holds_copy) << "restored the topic " << marker.name << " from the backup "
+                           << TextOf(marker.backup) << ", in which " << copy.damaged_count()
+                           << " offsets are damaged";
   const auto unmarked = co_await DeleteObject(scope_.store(), marker.Key(image().bucket.origin));
   LOG_IF(WARNING, !unmarked) << "its marker stays for a day: " << unmarked.error();
   if (!holds_copy) co_return CreatedByAnotherAttempt(marker.name);
+  const std::string* retention =
+      image().configs.Find({metadata::ConfigScope::kTopic, marker.copy.ToString(), "retention.ms"});
+  if (job_->request.has_retention_ms() &&
+      (retention == nullptr || *retention != Concat(job_->request.retention_ms()))) {
+    co_return Refuse(ErrorCode::kTopicAlreadyExists,
+                     "an earlier attempt has created the topic " + marker.name +
+                         " with another retention; set retention.ms with weir topic configure");
+  }
   co_return Answer<void>();
+}
+
+host::Task<Answer<bool>> TopicRestorer::Create(const TopicCopy& copy) {
+  const TopicRestoreMarker& marker = copy.marker();
+  const ClusterId origin = image().bucket.origin;
+  const auto is_used = co_await IsIdUsed(scope_.store(), origin, marker.copy);
+  if (!is_used) co_return std::unexpected(is_used.error());
+  const auto put = co_await PutObject(scope_.store(), UsedIdKey(origin, marker.copy), {});
+  if (!put) co_return NotBegun(put.error());
+  CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
+  const TopicId* existing = image().topic_ids.Find(marker.name);
+  const bool existed = existing != nullptr;
+  if (existed && *existing != marker.copy) co_return NameIsTaken(marker.name);
+  if (!existed && *is_used) {
+    co_return Refuse(ErrorCode::kOperationNotAttempted,
+                     "another attempt is creating the topic " + marker.name +
+                         ", or it has been created and deleted meanwhile; run it again");
+  }
+  const metadata::Topic topic{marker.copy, marker.name, with_.host.clock.WallNow()};
+  std::vector<MetadataBatch> batches = TopicBatches(copy.backup(), marker.source, topic, image());
+  // Without its record, a topic that has just been deleted is not created again.
+  if (existed) std::erase_if(batches.front(), [](const auto& each) { return each.has_topic(); });
+  CO_RETURN_IF_ERROR(co_await controller_.RestoreMetadata(image().bucket, batches));
+  co_return existed;
 }
 
 host::Task<Answer<TopicRestorer::Response>> TopicRestorer::AwaitProgress() {

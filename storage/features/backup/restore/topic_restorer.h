@@ -50,6 +50,9 @@ class TopicRestorer {
   host::Task<Answer<Source>> FindSource(Request request);
   host::Task<Answer<TopicRestoreMarker>> ChooseMarker(TopicRestoreMarker wanted);
   host::Task<Answer<void>> CopyAndCreate(TopicCopy& copy);
+  // Returns whether another attempt had created the topic, to which it then adds missing
+  // partitions.
+  host::Task<Answer<bool>> Create(const TopicCopy& copy);
   host::Task<Answer<Response>> AwaitProgress();
   void NoteProgress();
   const metadata::Image& image() const;
