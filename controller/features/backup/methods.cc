@@ -20,13 +20,23 @@ Answer<decide::Command> RegistrationIn(const RegisterBackupRequest& request) {
   return decide::RegisterBackup{request.token()};
 }
 
+// A retry after a lost response must not bring back a topic that has been deleted meanwhile.
+std::optional<decide::RequestKey> TopicCreationIn(const RestoreMetadataRequest& request) {
+  if (metadata::FromRecord(request.claim()).is_restoring || request.records().empty())
+    return std::nullopt;
+  const auto id = RequestId::FromBytes(request.records(0).topic().topic_id());
+  if (!id) return std::nullopt;
+  return decide::RequestKey(*id);
+}
+
 Answer<decide::Command> RestoreIn(const ControllerCore& core,
                                   const RestoreMetadataRequest& request) {
   if (!metadata::IsWellFormed(request.claim())) return RefuseMalformed();
   return decide::RestoreMetadata{.claim = metadata::FromRecord(request.claim()),
                                  .records = {request.records().begin(), request.records().end()},
                                  .restorers = RestorersOf(core.features),
-                                 .seed = static_cast<uint64_t>(core.calls->image().index.value())};
+                                 .seed = static_cast<uint64_t>(core.calls->image().index.value()),
+                                 .request_id = TopicCreationIn(request)};
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "controller/decide/decisions.h"
@@ -30,6 +31,7 @@ struct RestoreMetadata {
   std::vector<RecordRestorer> restorers;
   // For the placement of replicas.
   uint64_t seed = 0;
+  std::optional<RequestKey> request_id = {};
 };
 
 Decision Decide(const metadata::Image& tip, const RegisterBackup& command, Now now);
