@@ -116,13 +116,18 @@ host::Task<int> RestoreTopic(Cluster& cluster, Common common, TopicRestoreOption
   request.clear_backup();
   request.mutable_backup()->set_id(preview->backup());
   const auto restored = co_await AwaitTopicRestore(cluster, request, !common.for_programs());
-  if (!restored) co_return Complain(restored.error());
+  if (!restored) {
+    client::Failure failure = restored.error();
+    failure.message += ". This attempt used --backup " + preview->backup();
+    co_return Complain(failure);
+  }
   if (common.for_programs()) PrintTopicRestore(common, *preview, restored->damaged_count());
   if (restored->damaged_count() > 0) {
     co_return Complain("the topic " + name + " is restored without " +
                        std::to_string(restored->damaged_count()) +
-                       " offsets, whose objects are missing or corrupt; put them back or choose "
-                       "another backup, and restore it again with --as");
+                       " offsets, whose objects are missing or corrupt; put them back and restore "
+                       "it again with --as NAME --backup " +
+                       preview->backup() + ", or choose an earlier backup");
   }
   if (!common.for_programs()) std::cout << "\nThe topic " << name << " is restored.\n";
   co_return kOk;
