@@ -201,6 +201,9 @@ TEST_F(TopicRestore, UsesANewIdWhenRepeatedAfterADeletion) {
   const RestoreTopicResponse first = CompleteButKeepMarker(request);
   request.mutable_backup()->set_id(first.backup());
   old_->DeleteTopic("copy");
+  EXPECT_NE(old_->cluster.metadata().requests.Find(RequestId::FromBytes(first.topic_id()).value()),
+            nullptr)
+      << "a retry of the first creation would be decided again";
   EXPECT_NE(Complete(request).topic_id(), first.topic_id());
   EXPECT_EQ(old_->Read("copy"), Numbers(0, 10));
 }
@@ -215,6 +218,27 @@ TEST_F(TopicRestore, KeepsChangedSettingsWhenRepeated) {
   EXPECT_EQ(*image.configs.Find({metadata::ConfigScope::kTopic,
                                  image.TopicNamed("copy")->id.ToString(), "retention.ms"}),
             "-1");
+}
+
+TEST_F(TopicRestore, NoticesAnotherRetentionWhenRepeatedWithoutOne) {
+  RestoreTopicRequest request = RequestFor("orders", "copy");
+  request.set_retention_ms(123456789);
+  request.mutable_backup()->set_id(CompleteButKeepMarker(request).backup());
+  request.clear_retention_ms();
+  EXPECT_THAT(WhyNot(request), HasSubstr("with another retention"));
+}
+
+TEST_F(TopicRestore, YieldsWhenRepeatedElsewhereDuringItsClaim) {
+  bucket_->Intercept([&](const sim::BucketRequest& request) {
+    if (request.operation == sim::BucketOperation::kPut &&
+        request.key.contains("/restored-topic-ids/"))
+      bucket_->objects().try_emplace(std::string(request.key) + "0");
+    return std::nullopt;
+  });
+  EXPECT_THAT(WhyNot(RequestFor("orders", "copy")), HasSubstr("another attempt"));
+  bucket_->Intercept({});
+  Complete(RequestFor("orders", "copy"));
+  EXPECT_EQ(old_->Read("copy"), Numbers(0, 10));
 }
 
 TEST_F(TopicRestore, NoticesATrimWhenRepeated) {

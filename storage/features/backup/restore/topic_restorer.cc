@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <vector>
 
 #include "common/base/concat.h"
@@ -12,6 +13,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/mirror.h"
+#include "common/metadata/records.h"
 #include "common/metadata/topic_name.h"
 #include "storage/broker/catalog.h"
 #include "storage/features/backup/restore/backup_choice.h"
@@ -36,11 +38,11 @@ std::unexpected<Refusal> NotBegun(const Error& error) {
 }
 
 std::unexpected<Refusal> NameIsTaken(const std::string& name) {
-  return Refuse(
-      ErrorCode::kTopicAlreadyExists,
-      "the topic " + name +
-          " exists: restore it under another name with --as, or delete it first. If an interrupted "
-          "restore has created it, it may be incomplete");
+  return Refuse(ErrorCode::kTopicAlreadyExists,
+                "the topic " + name +
+                    " exists: restore it under another name with --as, or delete it first. If a "
+                    "restore has created it, it may be incomplete, also in later backups: choose "
+                    "an earlier one with --before");
 }
 
 // What another attempt left out is not stored, and the bucket may have changed since.
@@ -49,7 +51,7 @@ std::unexpected<Refusal> CreatedByAnotherAttempt(const std::string& name) {
       ErrorCode::kTopicAlreadyExists,
       "the topic " + name +
           " is restored, but by an interrupted attempt, so it is not known whether damaged objects "
-          "were left out; to be sure, restore it again under another name with --as");
+          "were left out; to be sure, restore it again with --as and the same --backup");
 }
 
 // The controller keeps the logs of the attempt that comes first. If the topic existed before this
@@ -71,18 +73,29 @@ bool HoldsCopy(const metadata::Image& image, const TopicCopy& copy, bool existed
 }
 
 // An id is never used twice: a replica that missed the topic's deletion would keep its old records.
-std::string UsedIdKey(const ClusterId& origin, const TopicId& id) {
-  return Concat(origin, "/restored-topic-ids/", id);
+// Each attempt writes a claim here, and creates the topic only if it then finds no other.
+std::string IdClaimsFolder(const ClusterId& origin, const TopicId& id) {
+  return Concat(origin, "/restored-topic-ids/", id, '/');
 }
 
-host::Task<Answer<bool>> IsIdUsed(host::ObjectStore& store, ClusterId origin, TopicId id) {
-  ListingPages pages(store, {.prefix = UsedIdKey(origin, id)});
-  while (pages.has_more()) {
+host::Task<Answer<size_t>> CountIdClaims(host::ObjectStore& store, ClusterId origin, TopicId id) {
+  size_t count = 0;
+  for (ListingPages pages(store, {.prefix = IdClaimsFolder(origin, id)}); pages.has_more();) {
     const auto page = co_await pages.Next();
     if (!page) co_return NotBegun(page.error());
-    if (!page->objects.empty()) co_return true;
+    count += page->objects.size();
   }
-  co_return false;
+  co_return count;
+}
+
+bool HasRetentionOf(const MetadataBatch& batch, const metadata::Image& image, const TopicId& id) {
+  const metadata::ConfigKey key{metadata::ConfigScope::kTopic, id.ToString(), "retention.ms"};
+  const std::string* actual = image.configs.Find(key);
+  for (const metadata::v1::Record& record : std::views::reverse(batch)) {
+    if (record.has_config() && metadata::KeyOf(record.config()) == key)
+      return actual != nullptr && *actual == record.config().value();
+  }
+  return actual == nullptr;
 }
 
 }  // namespace
@@ -131,6 +144,7 @@ bool TopicRestorer::Continues(const Request& request) const {
   if (!job_->copy) return request.topic_id() == job_->response.topic_id();
   const Request& begun = job_->request;
   return request.topic() == begun.topic() && request.new_topic() == begun.new_topic() &&
+         request.has_retention_ms() == begun.has_retention_ms() &&
          request.retention_ms() == begun.retention_ms() &&
          (request.backup().id() == job_->response.backup() ||
           request.backup().SerializeAsString() == begun.backup().SerializeAsString());
@@ -238,9 +252,9 @@ host::Task<Answer<TopicRestoreMarker>> TopicRestorer::ChooseMarker(TopicRestoreM
            each.Age(wanted.written_at) < TopicRestoreMarker::kLifetime / 2;
   });
   if (same != markers->end()) {
-    const auto is_used = co_await IsIdUsed(scope_.store(), origin, same->copy);
-    if (!is_used) co_return std::unexpected(is_used.error());
-    if (!*is_used || image().topics.Contains(same->copy)) wanted = *same;
+    const auto claims = co_await CountIdClaims(scope_.store(), origin, same->copy);
+    if (!claims) co_return std::unexpected(claims.error());
+    if (*claims == 0 || image().topics.Contains(same->copy)) wanted = *same;
   }
   const TopicId* existing = image().topic_ids.Find(wanted.name);
   if (existing != nullptr && *existing != wanted.copy) co_return NameIsTaken(wanted.name);
@@ -253,7 +267,6 @@ host::Task<Answer<TopicRestoreMarker>> TopicRestorer::ChooseMarker(TopicRestoreM
 }
 
 host::Task<Answer<void>> TopicRestorer::CopyAndCreate(TopicCopy& copy) {
-  const TopicRestoreMarker& marker = copy.marker();
   const auto workers = std::clamp<int64_t>(with_.copy_bytes / kObjectBytesMax, 1, kCopyWorkersMax);
   if (const auto copied = co_await copy.Run(static_cast<int>(workers)); !copied) {
     const bool is_lasting = copied.error().is_missing_or_corrupt();
@@ -261,38 +274,22 @@ host::Task<Answer<void>> TopicRestorer::CopyAndCreate(TopicCopy& copy) {
                      Concat("the topic is not restored: ", copied.error().message,
                             is_lasting ? "; choose another backup" : "; run it again to go on"));
   }
-  const auto existed = co_await Create(copy);
-  if (!existed) co_return std::unexpected(existed.error());
-  const bool holds_copy = HoldsCopy(image(), copy, *existed);
-  LOG_IF(INFO, holds_copy) << "restored the topic " << marker.name << " from the backup "
-                           << TextOf(marker.backup) << ", in which " << copy.damaged_count()
-                           << " offsets are damaged";
-  const auto unmarked = co_await DeleteObject(scope_.store(), marker.Key(image().bucket.origin));
-  LOG_IF(WARNING, !unmarked) << "its marker stays for a day: " << unmarked.error();
-  if (!holds_copy) co_return CreatedByAnotherAttempt(marker.name);
-  const std::string* retention =
-      image().configs.Find({metadata::ConfigScope::kTopic, marker.copy.ToString(), "retention.ms"});
-  if (job_->request.has_retention_ms() &&
-      (retention == nullptr || *retention != Concat(job_->request.retention_ms()))) {
-    co_return Refuse(ErrorCode::kTopicAlreadyExists,
-                     "an earlier attempt has created the topic " + marker.name +
-                         " with another retention; set retention.ms with weir topic configure");
-  }
-  co_return Answer<void>();
+  co_return co_await Create(copy);
 }
 
-host::Task<Answer<bool>> TopicRestorer::Create(const TopicCopy& copy) {
+host::Task<Answer<void>> TopicRestorer::Create(const TopicCopy& copy) {
   const TopicRestoreMarker& marker = copy.marker();
   const ClusterId origin = image().bucket.origin;
-  const auto is_used = co_await IsIdUsed(scope_.store(), origin, marker.copy);
-  if (!is_used) co_return std::unexpected(is_used.error());
-  const auto put = co_await PutObject(scope_.store(), UsedIdKey(origin, marker.copy), {});
+  const std::string claim = Concat(IdClaimsFolder(origin, marker.copy), with_.host.random.Next());
+  const auto put = co_await PutObject(scope_.store(), claim, {});
   if (!put) co_return NotBegun(put.error());
+  const auto claims = co_await CountIdClaims(scope_.store(), origin, marker.copy);
+  if (!claims) co_return std::unexpected(claims.error());
   CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
   const TopicId* existing = image().topic_ids.Find(marker.name);
   const bool existed = existing != nullptr;
   if (existed && *existing != marker.copy) co_return NameIsTaken(marker.name);
-  if (!existed && *is_used) {
+  if (!existed && *claims > 1) {
     co_return Refuse(ErrorCode::kOperationNotAttempted,
                      "another attempt is creating the topic " + marker.name +
                          ", or it has been created and deleted meanwhile; run it again");
@@ -302,7 +299,20 @@ host::Task<Answer<bool>> TopicRestorer::Create(const TopicCopy& copy) {
   // Without its record, a topic that has just been deleted is not created again.
   if (existed) std::erase_if(batches.front(), [](const auto& each) { return each.has_topic(); });
   CO_RETURN_IF_ERROR(co_await controller_.RestoreMetadata(image().bucket, batches));
-  co_return existed;
+  const bool holds_copy = HoldsCopy(image(), copy, existed);
+  const bool has_retention = !existed || HasRetentionOf(batches.front(), image(), marker.copy);
+  const auto unmarked = co_await DeleteObject(scope_.store(), marker.Key(origin));
+  LOG_IF(WARNING, !unmarked) << "a restore's marker stays for a day: " << unmarked.error();
+  if (!holds_copy) co_return CreatedByAnotherAttempt(marker.name);
+  if (!has_retention) {
+    co_return Refuse(ErrorCode::kTopicAlreadyExists,
+                     Concat("an earlier attempt has created the topic ", marker.name,
+                            " with another retention, and with ", copy.damaged_count(),
+                            " damaged offsets; set retention.ms with weir topic configure"));
+  }
+  LOG(INFO) << "restored the topic " << marker.name << " from the backup " << TextOf(marker.backup)
+            << ", in which " << copy.damaged_count() << " offsets are damaged";
+  co_return Answer<void>();
 }
 
 host::Task<Answer<TopicRestorer::Response>> TopicRestorer::AwaitProgress() {

@@ -50,9 +50,8 @@ class TopicRestorer {
   host::Task<Answer<Source>> FindSource(Request request);
   host::Task<Answer<TopicRestoreMarker>> ChooseMarker(TopicRestoreMarker wanted);
   host::Task<Answer<void>> CopyAndCreate(TopicCopy& copy);
-  // Returns whether another attempt had created the topic, to which it then adds missing
-  // partitions.
-  host::Task<Answer<bool>> Create(const TopicCopy& copy);
+  // If another attempt has created the topic, this adds the missing partitions, and checks it.
+  host::Task<Answer<void>> Create(const TopicCopy& copy);
   host::Task<Answer<Response>> AwaitProgress();
   void NoteProgress();
   const metadata::Image& image() const;
