@@ -237,8 +237,17 @@ TEST_F(TopicRestore, YieldsWhenRepeatedElsewhereDuringItsClaim) {
   });
   EXPECT_THAT(WhyNot(RequestFor("orders", "copy")), HasSubstr("another attempt"));
   bucket_->Intercept({});
+  const auto markers = bucket_->KeysContaining("/topic-restores/");
   Complete(RequestFor("orders", "copy"));
   EXPECT_EQ(old_->Read("copy"), Numbers(0, 10));
+  EXPECT_EQ(bucket_->KeysContaining("/topic-restores/"), markers) << "the other's copy needs it";
+}
+
+TEST_F(TopicRestore, DoesNotVouchForATopicThatHasBeenDeletedSince) {
+  RestoreTopicRequest request = RequestFor("orders", "copy");
+  request.set_topic_id(Complete(request).topic_id());
+  old_->DeleteTopic("copy");
+  EXPECT_THAT(WhyNot(request), HasSubstr("has been deleted since"));
 }
 
 TEST_F(TopicRestore, NoticesATrimWhenRepeated) {

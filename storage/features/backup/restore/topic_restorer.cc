@@ -88,6 +88,16 @@ host::Task<Answer<size_t>> CountIdClaims(host::ObjectStore& store, ClusterId ori
   co_return count;
 }
 
+// If it returns true, no other attempt has created a topic with this id, or ever will.
+host::Task<Answer<bool>> ClaimId(host::Host host, ClusterId origin, TopicId id) {
+  const std::string key = Concat(IdClaimsFolder(origin, id), host.random.Next());
+  const auto put = co_await PutObject(*host.objects, key, {});
+  if (!put) co_return NotBegun(put.error());
+  const auto claims = co_await CountIdClaims(*host.objects, origin, id);
+  if (!claims) co_return std::unexpected(claims.error());
+  co_return *claims == 1;
+}
+
 bool HasRetentionOf(const MetadataBatch& batch, const metadata::Image& image, const TopicId& id) {
   const metadata::ConfigKey key{metadata::ConfigScope::kTopic, id.ToString(), "retention.ms"};
   const std::string* actual = image.configs.Find(key);
@@ -109,9 +119,10 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Run(Request request) 
   CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
   CO_RETURN_IF_ERROR(CheckRequest(request));
   if (!request.validate_only() && job_ && job_->copy) {
-    co_return Refuse(ErrorCode::kOperationNotAttempted, "this node is still restoring the topic " +
-                                                            job_->request.new_topic() +
-                                                            "; try again when that is done");
+    co_return Refuse(ErrorCode::kOperationNotAttempted,
+                     "this node is still restoring the topic " + job_->request.new_topic() +
+                         " from the backup " + job_->response.backup() +
+                         "; try again when that is done");
   }
   co_return co_await Begin(std::move(request));
 }
@@ -247,19 +258,24 @@ host::Task<Answer<TopicRestoreMarker>> TopicRestorer::ChooseMarker(TopicRestoreM
   auto markers = co_await ListTopicRestores(scope_.store(), origin);
   if (!markers) co_return NotBegun(markers.error());
   std::erase_if(*markers, [&](const TopicRestoreMarker& each) { return each.name != wanted.name; });
-  const auto same = std::ranges::find_if(*markers, [&](const TopicRestoreMarker& each) {
-    return each.source == wanted.source && each.backup == wanted.backup &&
-           each.Age(wanted.written_at) < TopicRestoreMarker::kLifetime / 2;
-  });
-  if (same != markers->end()) {
-    const auto claims = co_await CountIdClaims(scope_.store(), origin, same->copy);
+  for (const TopicRestoreMarker& each : *markers) {
+    if (each.source != wanted.source || each.backup != wanted.backup ||
+        each.Age(wanted.written_at) >= TopicRestoreMarker::kLifetime / 2)
+      continue;
+    const auto claims = co_await CountIdClaims(scope_.store(), origin, each.copy);
     if (!claims) co_return std::unexpected(claims.error());
-    if (*claims == 0 || image().topics.Contains(same->copy)) wanted = *same;
+    if (*claims > 0 && !image().topics.Contains(each.copy)) continue;
+    wanted = each;
+    break;
   }
   const TopicId* existing = image().topic_ids.Find(wanted.name);
   if (existing != nullptr && *existing != wanted.copy) co_return NameIsTaken(wanted.name);
   for (const TopicRestoreMarker& other : *markers) {
-    if (other.Key(origin) == wanted.Key(origin)) continue;
+    if (other.copy == wanted.copy) continue;
+    // The marker keeps the sweep away from a copy whose topic may yet be created.
+    const auto owns_id = co_await ClaimId(scope_.host(), origin, other.copy);
+    if (!owns_id) co_return std::unexpected(owns_id.error());
+    if (!*owns_id) continue;
     const auto deleted = co_await DeleteObject(scope_.store(), other.Key(origin));
     if (!deleted) co_return NotBegun(deleted.error());
   }
@@ -280,16 +296,13 @@ host::Task<Answer<void>> TopicRestorer::CopyAndCreate(TopicCopy& copy) {
 host::Task<Answer<void>> TopicRestorer::Create(const TopicCopy& copy) {
   const TopicRestoreMarker& marker = copy.marker();
   const ClusterId origin = image().bucket.origin;
-  const std::string claim = Concat(IdClaimsFolder(origin, marker.copy), with_.host.random.Next());
-  const auto put = co_await PutObject(scope_.store(), claim, {});
-  if (!put) co_return NotBegun(put.error());
-  const auto claims = co_await CountIdClaims(scope_.store(), origin, marker.copy);
-  if (!claims) co_return std::unexpected(claims.error());
+  const auto owns_id = co_await ClaimId(scope_.host(), origin, marker.copy);
+  if (!owns_id) co_return std::unexpected(owns_id.error());
   CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
   const TopicId* existing = image().topic_ids.Find(marker.name);
   const bool existed = existing != nullptr;
   if (existed && *existing != marker.copy) co_return NameIsTaken(marker.name);
-  if (!existed && *claims > 1) {
+  if (!existed && !*owns_id) {
     co_return Refuse(ErrorCode::kOperationNotAttempted,
                      "another attempt is creating the topic " + marker.name +
                          ", or it has been created and deleted meanwhile; run it again");
@@ -319,7 +332,16 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::AwaitProgress() {
   const Instant deadline = with_.host.clock.Now() + kProgressInterval;
   while (job_->copy && with_.host.clock.Now() < deadline) co_await scope_.Sleep(kProgressPoll);
   if (!job_->outcome) co_return std::unexpected(job_->outcome.error());
-  if (job_->copy) NoteProgress();
+  if (job_->copy) {
+    NoteProgress();
+    co_return job_->response;
+  }
+  CO_RETURN_IF_ERROR(co_await controller_.CatchUp());
+  if (!image().topics.Contains(TopicId::FromBytes(job_->response.topic_id()).value_or(TopicId()))) {
+    co_return Refuse(ErrorCode::kUnknownTopicOrPartition,
+                     "the topic " + job_->request.new_topic() +
+                         " has been deleted since it was restored; run it again");
+  }
   co_return job_->response;
 }
 
