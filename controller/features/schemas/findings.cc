@@ -27,8 +27,8 @@ void FindSchemaRegistryProblems(const HealthFacts& facts, Findings& findings) {
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "schema_registry_unavailable",
                  "nodes/" + node, message);
     }
-    for (const auto& [topic, gap] :
-         std::map(registry.validation_gaps().begin(), registry.validation_gaps().end())) {
+    for (const auto& [topic, gap] : std::map<std::string, std::string>(
+             registry.validation_gaps().begin(), registry.validation_gaps().end())) {
       std::ostringstream message;
       message << Legible(gap)
               << ". weir schema register --dry-run tells why. Register a corrected version, "
