@@ -211,6 +211,10 @@ tier() {
     until weir topic describe "$topic" | awk '/^TIERED/ { t = 1 }
       t && $1 == "0" && $3 == $5 && $4 > 0 { done = 1 } END { exit !done }'; do sleep 0.2; done
   done
+  # The claim to a restored topic's id stays in the bucket.
+  until weir topic restore tiered --as restored --dry-run; do sleep 0.5; done
+  weir topic restore tiered --as restored --yes
+  weir topic delete restored --yes
   # For a compaction, and a backup after it.
   sleep 10
 }
