@@ -118,6 +118,7 @@ class Library:
     lacks: tuple[str, ...] = ()
     # It begins a rebalance by itself when its coordinator is gone, with Kafka too.
     rejoins_new_coordinator: bool = False
+    retries_end_txn: bool = True
     share_member: Callable[[], Command] | None = None
 
 
@@ -150,6 +151,6 @@ LIBRARIES = {
     "kafkajs": Library(lambda: of_node("by_kafkajs.js"),
                        lambda: of_node("members/of_kafkajs.js"),
                        lacks=("KIP-848", "cooperative", "static", "reset=none"),
-                       rejoins_new_coordinator=True),
+                       rejoins_new_coordinator=True, retries_end_txn=False),
 }
 WITNESS = LIBRARIES["confluent-kafka"]

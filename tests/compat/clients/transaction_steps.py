@@ -93,7 +93,12 @@ def commits_offsets(on: Stage) -> None:
 def loses_coordinator(on: Stage) -> None:
     topic = on.create(partitions=PARTITIONS)
     writer = Writer(on).begin("before")
+    other = on.create("-other")
     with on.without_coordinator(Coordinator.TRANSACTION):
+        if not on.library.retries_end_txn:
+            # Adding a partition is retried until the new coordinator has loaded the transaction.
+            writer.client.ask("send", topic=other, records=[record("other", partition=0)])
+            writer.client.ask("flush")
         writer.commit()
         writer.begin("after").commit()
         on.expect_values(topic, ["before", "after"], PARTITIONS)
