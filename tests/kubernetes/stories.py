@@ -6,6 +6,7 @@ import re
 
 from tests.install.section import script_of
 from tests.kubernetes.namespace import README, ZONE, Namespace
+from tests.s3.real_stores import free_ports
 
 CHART = "deploy/helm/README.md"
 ENFORCE = "pod-security.kubernetes.io/enforce=restricted"
@@ -22,6 +23,10 @@ def ask_console(space: Namespace, arguments: str) -> str:
     """What curl prints, through the README's port forwarding."""
     forward = re.findall(r"(?m)^kubectl .*port-forward.*", script_of(README, "Open the console"))[0]
     curl = "curl -sS --noproxy '*' --retry 20 --retry-connrefused --retry-delay 1"
+    # A local cluster may have the README's port.
+    (port,) = free_ports(1)
+    forward = forward.replace(" 9295", f" {port}:9295")
+    curl += f" --connect-to localhost:9295:localhost:{port}"
     return space.run(f"{forward} >/dev/null & trap 'kill $!' EXIT; {curl} {arguments}")
 
 
