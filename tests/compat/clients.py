@@ -184,8 +184,8 @@ class Trial:
         on = tools.Tools(self.jars, self.cluster.kafka_bootstrap, "tools", self.folder)
         ended = self.judge("tools", list(tools.STEPS), lambda step: tools.STEPS[step](on))
         staged = coordinator_tools.STEPS | share_group_tools.STEPS
-        staged |= streams_group_steps.TOOL_STEPS | telemetry_steps.STEPS
-        staged |= security_tools.STEPS if self.options.secure else {}
+        staged |= streams_group_steps.TOOL_STEPS
+        staged |= security_tools.STEPS if self.options.secure else telemetry_steps.STEPS
         return ended | self.try_staged("tools", staged | share_steps.TOOL_STEPS, at_once=2)
 
     def try_applications(self) -> dict[str, str]:
