@@ -258,20 +258,22 @@ class Weir(Cluster):
     def delete(self, topic: str) -> None:
         self.ask("topic", "delete", topic, "--yes")
 
+    def kill_named(self, *names: str) -> None:
+        self.run("dev", "kill", "--dir", self.dir, *names)
+
     def kill(self, kafka_endpoint: str) -> None:
         node = next(p for p in self.processes() if p.get("kafka") == kafka_endpoint)
         with open(os.pidfd_open(node["pid"]), "rb") as ended:
-            self.run("dev", "kill", "--dir", self.dir, node["name"])
+            self.kill_named(node["name"])
             select.select([ended], [], [])
 
     def kill_busiest(self) -> None:
-        self.run("dev", "kill", "--dir", self.dir, "busiest-node")
+        self.kill_named("busiest-node")
 
     def kill_leader(self, topic: str, with_controller: bool) -> None:
         leader = leaders_of(topic, self.kafka_bootstrap)[0]
         node = next(p["name"] for p in self.processes() if p["kafka"] == leader)
-        self.run("dev", "kill", "--dir", self.dir, node,
-                 *(["active-controller"] if with_controller else []))
+        self.kill_named(node, *(["active-controller"] if with_controller else []))
 
     def restart_killed(self) -> None:
         self.run("dev", "restart", "--dir", self.dir, "--killed")
@@ -282,6 +284,33 @@ class Weir(Cluster):
     def stop(self) -> None:
         self.run("dev", "stop", "--dir", self.dir, check=False)
         shutil.rmtree(self.dir, ignore_errors=True)
+
+
+class CheckedWeir(Weir):
+    """Fails if a process ends by itself, which failover would hide from a test's clients."""
+
+    _killed = 0
+
+    def kill_named(self, *names: str) -> None:
+        super().kill_named(*names)
+        self._killed += len(names)
+
+    def restart_killed(self) -> None:
+        self._expect_no_crash()
+        super().restart_killed()
+        self._killed = 0
+
+    def stop(self) -> None:
+        try:
+            self._expect_no_crash()
+        finally:
+            super().stop()
+
+    def _expect_no_crash(self) -> None:
+        status = self.run("dev", "status", "--dir", self.dir, "--format", "json", check=False)
+        stopped = [each["name"] for each in json.loads(status) if not each["pid"]]
+        if len(stopped) > self._killed:
+            raise RuntimeError(f"{stopped} have ended, but the test killed only {self._killed}")
 
 
 class Kafka(Cluster):

@@ -90,10 +90,13 @@ class SecuredWeir(clusters.Weir):
         return [child.pid for child in self.children]
 
     def stop(self) -> None:
+        ended = [child for child in self.children if child.poll() is not None]
         for child in self.children:
             child.kill()
             child.wait()
         shutil.rmtree(self.dir, ignore_errors=True)
+        if ended:
+            raise RuntimeError(f"{ended} have ended by themselves")
 
 
 class SecuredKafka(clusters.Kafka):

@@ -100,7 +100,7 @@ class Trial:
             return clusters.Kafka(self.folder, 3, self.jars, KAFKA_SETTINGS)
         if self.options.secure:
             return SecuredWeir(3, pathlib.Path(self.options.bin).resolve())
-        return clusters.Weir(self.folder, 3, pathlib.Path(self.options.bin).resolve())
+        return clusters.CheckedWeir(self.folder, 3, pathlib.Path(self.options.bin).resolve())
 
     def prepare(self) -> None:
         programs.WITNESS.client()
@@ -112,8 +112,7 @@ class Trial:
 
     def harm(self) -> None:
         if isinstance(self.cluster, clusters.Weir):
-            self.cluster.run("dev", "kill", "--dir", self.cluster.dir, "busiest-node",
-                             "active-controller")
+            self.cluster.kill_named("busiest-node", "active-controller")
         else:
             self.cluster.kill_busiest()
         time.sleep(AWAY_S)

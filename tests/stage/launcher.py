@@ -37,6 +37,8 @@ class Launcher:
         self._ports = {name: stage.free_ports() for name in self.names}
         self._quorum = ",".join(self.address(name, "internal") for name in controllers)
         stage.environment["WEIR_BOOTSTRAP"] = self.addresses("client")
+        # Failover hides a crash from clients.
+        stage.callback(self.expect_running)
 
     def port(self, name: str, listener: str) -> int:
         return self._ports[name] + (self.listeners + self.more_ports).index(listener)

@@ -101,7 +101,7 @@ class SecuredWeir(clusters.Cluster):
 
     def restart_killed(self) -> None:
         for name in self.weir.names:
-            if name not in self.weir.running or self.weir.running[name].poll() is not None:
+            if name not in self.weir.running:
                 self.weir.start_process(name)
 
     def healthy(self) -> None:

@@ -180,7 +180,7 @@ def move(options, stack):
     else:
         kafka = source.Source(folder, jars)
     stack.callback(kafka.stop)
-    weir = clusters.Weir(folder, 3, built())
+    weir = clusters.CheckedWeir(folder, 3, built())
     stack.callback(weir.stop)
     if options.logs:
         stack.callback(keep_logs, folder, weir, options.logs)
