@@ -209,6 +209,15 @@ class Packages(Machine):
         self.assertNotIn("chromium", self.apt("install"))
         self.assertTrue(self.calls("bazel").endswith("-- //... -//tests/console:console_test"))
 
+    def test_the_value_of_an_option_is_no_target(self):
+        for option in ("--config", "-c"):
+            self.script("test", option, "opt")
+            self.assertTrue(self.calls("bazel").endswith(f"{option} opt //..."))
+
+    def test_a_run_without_tests_fails(self):
+        self.add_program("bazel", "exit 4")
+        self.assertIn("No test ran", self.script("test", "--jobs", "2", status=4))
+
     def test_a_trial_of_built_programs_installs_only_kcat(self):
         self.become(UBUNTU_22)
         self.add_program("weir", "exit 7")
