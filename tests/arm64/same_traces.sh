@@ -22,12 +22,19 @@ done
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 [ ${#scenarios[@]} -gt 0 ] || mapfile -t scenarios < <(basename -s .txt tests/scenario/*.txt)
 
+# Prints the line with the hash of the trace. The trace itself goes to standard error.
+outcome() { "$1" --scenario="$2" --seed="$3" --trace 2>/dev/null; }
+
 status=0
 for scenario in "${scenarios[@]}"; do
   for seed in $(seq "$seeds"); do
-    one=$("${sims[0]}" --scenario="$scenario" --seed="$seed") || status=1
-    other=$("${sims[1]}" --scenario="$scenario" --seed="$seed") || status=1
+    one=$(outcome "${sims[0]}" "$scenario" "$seed") || status=1
+    other=$(outcome "${sims[1]}" "$scenario" "$seed") || status=1
     echo "$scenario, $one"
+    if [[ $one != *", trace "*", all holds" ]]; then
+      echo "  FAILED: run ${sims[0]} --scenario=$scenario --seed=$seed"
+      status=1
+    fi
     if [ "$one" != "$other" ]; then
       echo "  DIFFERENT in $2: $other"
       status=1
