@@ -106,6 +106,8 @@ update_clone
 mapfile -t commands < <(readme_commands)
 [[ ${#commands[@]} -eq 2 && ${commands[0]} == ./quickstart* && ${commands[1]} == ./test* ]] ||
   root_error "README's first commands are not ./quickstart and ./test: ${commands[*]}"
+# A second run in the same root must not pass on the results of the first.
+echo 'test --nocache_test_results' >"$folder/srv/$user/.bazelrc"
 case $only in
 quickstart) unset 'commands[1]' ;;
 test) unset 'commands[0]' ;;
