@@ -24,6 +24,7 @@ class Processes(Launcher):
         super().__init__(stage, self.controllers, NODES, flags)
         self.store = store
         self.is_secured = "security" in features
+        self.succeeded: set[str] = set()
         self._features = features
         self._certificates = stage.folder / "weir-certs"
         stage.run("weir", "cert", "init", "--cluster", "combined")
@@ -50,6 +51,8 @@ class Processes(Launcher):
             timeout=PATIENCE_S,
             check=False,
         )
+        if ended.returncode == 0:
+            self.succeeded.add(" ".join(map(str, words[:2])))
         return ended.returncode == 0, json.loads(ended.stdout or "null")
 
     def kafka_settings(self) -> dict[str, object]:

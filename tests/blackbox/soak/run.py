@@ -78,8 +78,11 @@ class Soak:
             sampler.join()
             growing = usage.report()
             stream.judge()
+        before = stream.describe()
         self._round([kill, actions.destroy_and_restore])
-        stream.restore_table()
+        stream.expect_restored(before)
+        never = {"topic trim", "queue purge"} - self._processes.succeeded
+        assert not never, f"these have never succeeded: {never}"
         assert not growing, f"these have kept growing: {', '.join(growing)}"
 
     def _new_deployment(self) -> Deployment:

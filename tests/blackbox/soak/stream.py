@@ -2,12 +2,12 @@
 """Topics and clients that last: tiered, validated against a schema, and mirrored to a standby."""
 
 import contextlib
-import os
 import struct
 import threading
+from random import Random
 from typing import Any
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition
 
 from tests.blackbox.combined.applications import LOG
 from tests.blackbox.combined.deployment import TIERED
@@ -15,11 +15,12 @@ from tests.blackbox.combined.processes import Processes
 from tests.blackbox.worker import Worker
 from tests.stage.stage import PATIENCE_S, Stage, eventually
 
-STREAM, TABLE, MIRROR = "stream", "stream-table", "standby"
+STREAM, TABLE, MIRROR, GROUP = "stream", "stream-table", "standby", "readers"
 SCHEMA = '{"type": "fixed", "name": "Reading", "size": 1008}'
 # Confluent's framing, and the record's number as the start of its payload.
 HEADER = struct.Struct(">bIQ")
 KEYS = 500
+PARTITIONS = 2
 
 
 class Stream(contextlib.ExitStack):
@@ -28,6 +29,7 @@ class Stream(contextlib.ExitStack):
         self._processes = processes
         self._standby = standby
         self._sent = 0
+        self._due_in_bucket = KEYS
         self._received: set[int] = set()
         self._create_topics()
         self._create_mirror()
@@ -40,7 +42,7 @@ class Stream(contextlib.ExitStack):
         weir = self._processes.ask
         (self._processes.stage.folder / "reading.avsc").write_text(SCHEMA)
         self._schema_id = weir("schema", "register", f"{STREAM}-value", "reading.avsc")[0]["id"]
-        shared = ("-p2", TIERED, "-csegment.bytes=1048576", "-clocal.retention.bytes=1048576")
+        shared = (f"-p{PARTITIONS}", TIERED, "-csegment.bytes=1048576", "-clocal.retention.bytes=1048576")
         weir("topic", "create", TABLE, *shared, "-ccleanup.policy=compact")
         weir(
             *("topic", "create", STREAM, *shared, "-cretention.ms=120000"),
@@ -59,11 +61,17 @@ class Stream(contextlib.ExitStack):
             *(f"--source-cert={files}/admin.crt", f"--source-key={files}/admin.key"),
         )
 
+    def _value(self, number: int) -> bytes:
+        return HEADER.pack(0, self._schema_id, number) + Random(number).randbytes(1000)
+
+    def _new_consumer(self, settings: dict[str, object]) -> Consumer:
+        return Consumer(self._processes.kafka_settings() | {"group.id": GROUP} | settings, logger=LOG)
+
     def _produce(self, stopping: threading.Event) -> None:
         client = Producer(self._processes.kafka_settings(), logger=LOG)
         while not stopping.wait(0.1):
             for _ in range(10):
-                value = HEADER.pack(0, self._schema_id, self._sent) + os.urandom(1000)
+                value = self._value(self._sent)
                 for topic in (STREAM, TABLE):
                     client.produce(topic, value, str(self._sent % KEYS), on_delivery=_expect_ack)
                 self._sent += 1
@@ -71,26 +79,67 @@ class Stream(contextlib.ExitStack):
         assert client.flush(PATIENCE_S) == 0, "records are not acknowledged"
 
     def _consume(self, stopping: threading.Event) -> None:
-        settings = {"group.id": "readers", "auto.offset.reset": "earliest"}
-        client = Consumer(self._processes.kafka_settings() | settings, logger=LOG)
+        client = self._new_consumer({"auto.offset.reset": "earliest"})
         client.subscribe([STREAM])
         while not stopping.is_set():
             for message in client.consume(1000, 0.5):
                 if not message.error():
-                    self._received.add(HEADER.unpack_from(message.value())[2])
+                    self._received.add(self._number_of(message))
         client.close()
+
+    def _number_of(self, message: Any) -> int:
+        number: int = HEADER.unpack_from(message.value())[2]
+        sent = (str(number % KEYS).encode(), self._value(number))
+        assert (message.key(), message.value()) == sent, f"record {number} has changed"
+        return number
+
+    def _expect_table(self, topic: str) -> None:
+        """Each key's last value must be no older than the last one that is due in the bucket."""
+        client = self._new_consumer({"enable.auto.commit": False, "enable.partition.eof": True})
+        unread = set(range(PARTITIONS))
+        last = dict.fromkeys(range(KEYS), -1)
+        with contextlib.closing(client):
+            client.assign([TopicPartition(topic, each, OFFSET_BEGINNING) for each in unread])
+            while unread:
+                message = client.poll(PATIENCE_S)
+                assert message is not None, f"{topic} cannot be read to its end"
+                if not message.error():
+                    number = self._number_of(message)
+                    last[number % KEYS] = number
+                elif message.error().name() == "_PARTITION_EOF":
+                    unread.discard(message.partition())
+        stale = [key for key, number in last.items() if number < self._due_in_bucket - KEYS]
+        assert not stale, f"{len(stale)} keys of {topic} are missing or stale"
+
+    def describe(self) -> dict[str, object]:
+        """What a restore must keep of the stream, whose records soon expire."""
+        partitions = [TopicPartition(STREAM, each) for each in range(PARTITIONS)]
+        with contextlib.closing(self._new_consumer({})) as client:
+            return {
+                "commits": [each.offset for each in client.committed(partitions, PATIENCE_S)],
+                "ends": [client.get_watermark_offsets(each, PATIENCE_S)[1] for each in partitions],
+                "schema": self._processes.ask("schema", "get", f"{STREAM}-value"),
+            }
+
+    def expect_restored(self, before: dict[str, object]) -> None:
+        after = self.describe()
+        assert after == before, f"the restore has changed {before} to {after}"
+        self._expect_table(TABLE)
+        self.restore_table()
+        print(f"the restore has kept the table, the schema, and the offsets {after['commits']}")
 
     def raise_failure(self) -> None:
         self._producer.raise_failure()
         self._consumer.raise_failure()
 
     def restore_table(self) -> None:
-        """Restores the compacted topic under another name, and expects all of its keys."""
+        """Restores the compacted topic under another name. Call it once in each round."""
         weir = self._processes.ask
         weir("topic", "restore", TABLE, "--as=restored", "--yes")
-        keys = {each["key"] for each in self._processes.lines("consume", "restored")}
-        assert len(keys) == KEYS, f"the restored table has {len(keys)} keys"
+        self._expect_table("restored")
         weir("topic", "delete", "restored", "--yes")
+        # A round is longer than the loss window.
+        self._due_in_bucket = self._sent
 
     def judge(self) -> None:
         def all_are_received() -> None:
@@ -98,6 +147,7 @@ class Stream(contextlib.ExitStack):
             assert not missing, f"{len(missing)} records are missing, from {min(missing)} on"
 
         self._producer.join()
+        self._due_in_bucket = self._sent
         eventually(all_are_received)
         self._consumer.join()
         self._standby.weir("mirror", "verify", MIRROR)
