@@ -10,6 +10,7 @@ from statistics import median
 from tests.s3.store import Store
 
 INTERVAL_S = 10
+LAST_MINUTE = slice(-60 // INTERVAL_S, None)
 # By measure, the growth that still counts as level: a fraction, plus an amount.
 ALLOWED = {
     "memory KiB": (0.1, 2048),
@@ -41,13 +42,27 @@ class Usage:
         self._samples[name, "threads"].append(int(status["Threads"]))
 
     def report(self) -> list[str]:
-        """Prints each quarter's medians, and returns what grew from the second to the last."""
+        """Prints the medians of each quarter and of the last minute, and returns what has grown."""
         growing = []
         for (name, measure), samples in self._samples.items():
-            size = len(samples) // 4
-            quarters = [median(samples[i * size : (i + 1) * size]) for i in range(4)]
-            print(f"{name:22}{measure:12}" + "".join(f"{each:10.0f}" for each in quarters))
-            fraction, amount = ALLOWED[measure]
-            if quarters[3] > quarters[1] * (1 + fraction) + amount:
+            medians = map(median, (*_quarters(samples), samples[LAST_MINUTE]))
+            print(f"{name:22}{measure:12}" + "".join(f"{each:10.0f}" for each in medians))
+            if not is_level(measure, samples):
                 growing.append(f"{name}'s {measure}")
         return growing
+
+
+def is_level(measure: str, samples: list[int]) -> bool:
+    """The first quarter does not count, because caches fill in it."""
+    quarters = _quarters(samples)
+    _, second, third, fourth = map(median, quarters)
+    fraction, amount = ALLOWED[measure]
+    allowed = second * fraction + amount
+    has_grown = fourth - second > allowed
+    grows_steadily = min(third - second, fourth - third) > allowed / 4
+    ends_above_peak = median(samples[LAST_MINUTE]) - max(quarters[1] + quarters[2]) > allowed
+    return not (has_grown or grows_steadily or ends_above_peak)
+
+
+def _quarters(samples: list[int]) -> list[list[int]]:
+    return [samples[len(samples) * i // 4 : len(samples) * (i + 1) // 4] for i in range(4)]
