@@ -17,7 +17,6 @@ from client import Failed
 SETTINGS = [
     "group.initial.rebalance.delay.ms=0",
     "group.consumer.heartbeat.interval.ms=300",
-    # Long enough for Java to start again.
     "group.consumer.session.timeout.ms=12000",
     "group.streams.heartbeat.interval.ms=1000",
     "group.streams.session.timeout.ms=12000",

@@ -46,6 +46,9 @@ def pauses(group: Group) -> None:
 
 
 def restarts_static_member(group: Group) -> None:
+    # On a busy machine, Java takes longer to start than the cluster's short session lasts.
+    group.on.witness.ask("set_group", group=group.on.name, name="consumer.session.timeout.ms",
+                         value=str(group.session_ms))
     pair(group, instance="b")
     revoked = group.told("revoked", by="a")
     group.leave("b")
