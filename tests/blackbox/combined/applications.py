@@ -50,6 +50,7 @@ class Writer:
         self._workload = workload
         self._history = workload.history
         self._random = random
+        self._errors: set[str] = set()
         own = {"transactional.id": transactional_id} if transactional_id else {}
         settings = {"enable.idempotence": True} | workload.producer_settings | own
         self._client = Producer(workload.processes.kafka_settings() | settings, logger=LOG)
@@ -80,7 +81,7 @@ class Writer:
             headers = {"id": str(self._history.add(self._history.records, record))}
             self._client.produce(
                 *(topic, record.value, record.key, partition.number),
-                on_delivery=partial(_note_response, record),
+                on_delivery=partial(self._note_response, record),
                 timestamp=record.sent_at,
                 headers=headers,
             )
@@ -88,6 +89,13 @@ class Writer:
 
     def flush(self) -> None:
         assert self._client.flush(PATIENCE_S) == 0, "records are not acknowledged"
+        assert not self._errors, f"records were rejected: {self._errors}"
+
+    def _note_response(self, record: Record, error: Any, message: Any) -> None:
+        if error:
+            self._errors.add(error.str())
+        elif message.offset() is not None and message.offset() >= 0:
+            record.offset, record.acknowledged_at = message.offset(), now()
 
     def _end(self, transaction: Transaction) -> None:
         if self._random.random() < 0.25:
@@ -109,11 +117,6 @@ class Writer:
             record.value = f'{{"routed":{str(matches).lower()},"text":"{text}"}}'
             record.is_routed = matches and "routes" in self._workload.features
         return record
-
-
-def _note_response(record: Record, error: Any, message: Any) -> None:
-    if not error and message.offset() is not None and message.offset() >= 0:
-        record.offset, record.acknowledged_at = message.offset(), now()
 
 
 def work(workload: Workload, random: Random, stopping: threading.Event) -> None:
