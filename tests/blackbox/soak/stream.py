@@ -122,6 +122,7 @@ class Stream(contextlib.ExitStack):
             }
 
     def expect_restored(self, before: dict[str, object]) -> None:
+        assert before["commits"] == before["ends"], f"the group has not committed all: {before}"
         after = self.describe()
         assert after == before, f"the restore has changed {before} to {after}"
         self._expect_table(TABLE)
