@@ -10,7 +10,7 @@ from statistics import median
 from tests.s3.store import Store
 
 INTERVAL_S = 10
-LAST_MINUTE = slice(-60 // INTERVAL_S, None)
+SAMPLES_PER_MINUTE = 60 // INTERVAL_S
 # By measure, the growth that still counts as level: a fraction, plus an amount.
 ALLOWED = {
     "memory KiB": (0.1, 2048),
@@ -45,7 +45,7 @@ class Usage:
         """Prints the medians of each quarter and of the last minute, and returns what has grown."""
         growing = []
         for (name, measure), samples in self._samples.items():
-            medians = map(median, (*_quarters(samples), samples[LAST_MINUTE]))
+            medians = map(median, (*_quarters(samples), samples[-SAMPLES_PER_MINUTE:]))
             print(f"{name:22}{measure:12}" + "".join(f"{each:10.0f}" for each in medians))
             if not is_level(measure, samples):
                 growing.append(f"{name}'s {measure}")
@@ -60,7 +60,9 @@ def is_level(measure: str, samples: list[int]) -> bool:
     allowed = second * fraction + amount
     has_grown = fourth - second > allowed
     grows_steadily = min(third - second, fourth - third) > allowed / 4
-    ends_above_peak = median(samples[LAST_MINUTE]) - max(quarters[1] + quarters[2]) > allowed
+    middle = quarters[1] + quarters[2]
+    peak = max(median(middle[i : i + SAMPLES_PER_MINUTE]) for i in range(max(1, len(middle) - SAMPLES_PER_MINUTE)))
+    ends_above_peak = median(samples[-SAMPLES_PER_MINUTE:]) - peak > allowed
     return not (has_grown or grows_steadily or ends_above_peak)
 
 

@@ -33,6 +33,9 @@ class LevelTest(unittest.TestCase):
     def test_a_jump_in_the_last_minute_is_growth(self):
         self.assertFalse(is_level("memory KiB", [80_000] * 354 + [100_000] * 6))
 
+    def test_a_spike_does_not_excuse_a_late_jump(self):
+        self.assertFalse(is_level("threads", [80] * 150 + [400] + [80] * 199 + [390] * 10))
+
 
 if __name__ == "__main__":
     unittest.main()
