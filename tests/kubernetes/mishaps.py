@@ -47,6 +47,8 @@ def kill(space: Namespace, pod: str) -> None:
         os.kill(int(pid), signal.SIGKILL)
     space.comes_to_say(f"k get pod {pod} -o jsonpath={{..exitCode}}", "137")
     space.run(f"k delete pod {pod}")
+    space.settle()
+    space.forget_restarts(pod)
 
 
 def kill_a_node(space: Namespace) -> None:
@@ -100,6 +102,7 @@ def swapped_claims(space: Namespace) -> None:
         words = f"k get pod weir-nodes-{pod} -o jsonpath={{..terminated.message}}"
         space.comes_to_say(words, f"belongs to storage {owner}")
     swap_claims(space)
+    space.forget_restarts("weir-nodes-1", "weir-nodes-2")
 
 
 def lost_volumes(space: Namespace) -> None:

@@ -40,6 +40,7 @@ class Namespace(contextlib.ExitStack):
         if not keep:
             self.callback(self._clear)
         self._starts = self.enter_context(contextlib.closing(Starts()))
+        self.callback(self._starts.expect_no_restart)
         self._load: Load | None = None
 
     def _clear(self) -> None:
@@ -120,6 +121,10 @@ class Namespace(contextlib.ExitStack):
         count = self._load.compare(bootstrap or self.address(9092))
         print(f"  all {count} records were read as they were written", flush=True)
 
+    def forget_restarts(self, *pods: str) -> None:
+        """For pods that the test has crashed, once they are deleted."""
+        self._starts.restarted.difference_update(pods)
+
     def forget_load(self) -> None:
         """After `compare`, so that later phases do not wait for a producer that has ended."""
         self._load = None
@@ -135,6 +140,7 @@ class Namespace(contextlib.ExitStack):
         try:
             yield
             self.settle()
+            self._starts.expect_no_restart()
             took = time.monotonic() - began
             pause = f"pause {self._load.longest_wait_s() * 1000:5.0f} ms" if self._load else ""
         except AssertionError:

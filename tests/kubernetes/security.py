@@ -126,7 +126,6 @@ def secure(space: Namespace) -> None:
             assert time.monotonic() < deadline, "a pod still presents its old certificate"
             time.sleep(1)
         assert space.of_pods("metadata.uid") == pods
-        assert space.of_pods("status.containerStatuses[0].restartCount") == {"0"}
     with space.phase("roll all six"):
         space.follow("Restart")
     with space.phase("3 to 4 to 3 nodes"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""When pods are made and when they are ready, more finely than Kubernetes' whole seconds."""
+"""When pods are made and are ready, more finely than Kubernetes' seconds, and which restart."""
 
 import subprocess
 import threading
@@ -7,7 +7,10 @@ import time
 from datetime import datetime
 
 PODS = ["kubectl", "-n", "weir", "get", "pods", "-l", "statefulset.kubernetes.io/pod-name"]
-LINE = r'{.metadata.name} {.metadata.uid} {.status.conditions[?(@.type=="Ready")].status}{"\n"}'
+LINE = (
+    "{.metadata.name},{.metadata.uid},{.status.containerStatuses[0].restartCount},"
+    r'{.status.conditions[?(@.type=="Ready")].status}{"\n"}'
+)
 
 
 def first_words_at(pod: str) -> float | None:
@@ -19,6 +22,7 @@ def first_words_at(pod: str) -> float | None:
 class Starts:
     def __init__(self) -> None:
         self._ready: dict[str, tuple[float, float]] = {}
+        self.restarted: set[str] = set()
         self._watch = subprocess.Popen(
             [*PODS, "--watch", "-o", f"jsonpath={LINE}"], stdout=subprocess.PIPE, text=True
         )
@@ -28,11 +32,17 @@ class Starts:
         made: dict[str, float] = {}
         counted = set()
         for line in self._watch.stdout or ():
-            name, uid, *ready = line.split()
+            name, uid, restarts, ready = line.strip().split(",")
+            if restarts not in ("", "0"):
+                self.restarted.add(name)
             made.setdefault(uid, time.time())
-            if ready == ["True"] and uid not in counted:
+            if ready == "True" and uid not in counted:
                 counted.add(uid)
                 self._ready[name] = (made[uid], time.time())
+
+    def expect_no_restart(self) -> None:
+        assert self._watch.poll() is None, "the watch of the pods has ended"
+        assert not self.restarted, f"these have ended by themselves: {sorted(self.restarted)}"
 
     def slowest(self) -> str:
         """Of the pods that have become ready since the last call."""

@@ -71,7 +71,6 @@ def routine(space: Namespace) -> None:
         assert len(space.weir("quorum status")["voters"]) == 5
         space.run("deploy/kubernetes/scale.sh weir controllers 3")
         assert len(space.weir("quorum status")["voters"]) == 3
-    assert space.of_pods("status.containerStatuses[0].restartCount") == {"0"}
     space.compare()
 
 
