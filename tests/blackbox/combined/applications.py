@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Real clients that note what they are told: librdkafka's, and `weir queue receive`."""
 
+import itertools
 import logging
 import threading
 import time
@@ -120,14 +121,16 @@ class Writer:
 
 
 def work(workload: Workload, random: Random, stopping: threading.Event) -> None:
+    # In turns, because mere chance can leave a slow worker without a dead letter for minutes.
+    verdicts = itertools.cycle(random.sample([REJECTED, ACCEPTED], 5, counts=[1, 4]))
     while not stopping.wait(0.2):
         if not workload.is_queue_paused:
-            receive(workload, REJECTED if random.random() < 0.1 else ACCEPTED)
+            receive(workload, next(verdicts))
 
 
 def receive(workload: Workload, verdict: int) -> None:
     """The command prints the records before it acknowledges them, which may then fail."""
-    options = ("--topic", EVENTS, "-n", 200, "--wait", "500ms")
+    options = ("--topic", EVENTS, "-n", 1000, "--wait", "500ms")
     flag = "--accept" if verdict == ACCEPTED else "--reject"
     requested_at = now()
     succeeds, records = workload.processes.attempt("queue", "receive", QUEUE, *options, flag)
