@@ -113,7 +113,7 @@ class DirectStream final : public MessageStream,
   // SocketEvents.
   void OnReadable() override {
     // On the loop's thread alone.
-    static thread_local std::array<char, kReadAtOnce> desk;
+    static thread_local std::vector<char> desk(kReadAtOnce);
     heard_at_ = SystemClock().Now();
     auto self = shared_from_this();
     if (HearGreeting()) reader_.Read(*socket_, desk);

@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 #include <gtest/gtest.h>
+#include <link.h>
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -14,6 +15,7 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -645,6 +647,17 @@ TEST_F(GrpcNetworkTest, IsSmallAtRest) {
   RunUntil([&] { return heard->messages.size() == 1; });
   EXPECT_LT(peer.ResidentKilobytes(), 40 << 10);
   EXPECT_GT(peer.ResidentKilobytes(), 0);
+}
+
+// The C library clears this storage in each new thread, so all of it is resident in all of them.
+TEST(ThreadLocalStorage, HoldsNoBuffers) {
+  const auto of_program = [](dl_phdr_info* program, size_t, void*) {
+    for (const auto& header : std::span(program->dlpi_phdr, program->dlpi_phnum)) {
+      if (header.p_type == PT_TLS) return static_cast<int>(header.p_memsz);
+    }
+    return -1;
+  };
+  EXPECT_LT(dl_iterate_phdr(of_program, nullptr), 4096);
 }
 #endif
 

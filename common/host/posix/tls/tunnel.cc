@@ -10,6 +10,7 @@
 #include <string>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "common/host/posix/tls/tls_socket.h"
 
@@ -113,7 +114,7 @@ void Tunnel::Abort() {
 }
 
 void Tunnel::Forward(Side from) {
-  static thread_local std::array<char, kForwardedAtOnce> scratch;
+  static thread_local std::vector<char> scratch(kForwardedAtOnce);
   Socket& source = *sides_[from];
   Socket* sink = OtherOf(from);
   const bool is_limited = from == kRemote && input_left_;
