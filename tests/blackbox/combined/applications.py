@@ -130,7 +130,7 @@ def work(workload: Workload, random: Random, stopping: threading.Event) -> None:
 
 def receive(workload: Workload, verdict: int) -> None:
     """The command prints the records before it acknowledges them, which may then fail."""
-    options = ("--topic", EVENTS, "-n", 1000, "--wait", "500ms")
+    options = ("--topic", EVENTS, "-n", 200, "--wait", "500ms")
     flag = "--accept" if verdict == ACCEPTED else "--reject"
     requested_at = now()
     succeeds, records = workload.processes.attempt("queue", "receive", QUEUE, *options, flag)
