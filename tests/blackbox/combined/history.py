@@ -99,7 +99,7 @@ class History:
         judged = subprocess.run(
             [built() / JUDGE], input=self.text(), capture_output=True, text=True, check=False
         )
-        assert judged.returncode in (0, 1), judged.stderr
+        assert judged.returncode == (1 if judged.stdout else 0), judged.stderr
         return judged.stdout.splitlines()
 
 
