@@ -5,6 +5,7 @@ import contextlib
 import itertools
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -19,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PATH = "/usr/bin:/bin:/var/cache/weir-tests/usr/bin"
 # Only what hangs takes so long.
 PATIENCE_S = 120
+CRASH = re.compile(r"\*\*\* SIG(ABRT|BUS|FPE|ILL|SEGV) .{0,3000}", re.DOTALL)
 PROGRAMS = {
     "weir": "cli/weir",
     "weir-controller": "controller/controller",
@@ -64,6 +66,7 @@ class Stage(contextlib.ExitStack):
         scratch = tempfile.TemporaryDirectory(prefix="weir-", dir=os.environ.get("TEST_TMPDIR"))
         self.folder = Path(self.enter_context(scratch)).resolve()
         self._children: list[subprocess.Popen[bytes]] = []
+        self.callback(self._expect_no_crash)
         self.callback(self._end_processes)
         self._blocks = itertools.count(os.getpid() * 37)
         (self.folder / "bin").mkdir()
@@ -144,6 +147,12 @@ class Stage(contextlib.ExitStack):
                     and f"STAGE={self.folder}".encode() in (process / "environ").read_bytes()
                 ):
                     yield int(process.name)
+
+    def _expect_no_crash(self) -> None:
+        """In the clusters of `weir dev`, which appends to a process's log when it restarts it."""
+        for log in self.folder.glob("**/logs/*.log"):
+            if crash := CRASH.search(log.read_text(errors="replace")):
+                raise RuntimeError(f"{log.stem} has crashed:\n{crash[0]}")
 
     def _end_processes(self) -> None:
         for child in self._children:
