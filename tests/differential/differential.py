@@ -163,7 +163,11 @@ def run(options, brokers):
             requests += count
             if [name for name in differences if not is_intended(name) and name not in unexplained]:
                 # A difference that only timing made is gone when both have more time.
-                for name, told in compare(case, seed, user, brokers, settle_s=0.6)[2].items():
+                repeated = compare(case, seed, user, brokers, settle_s=0.6)[2]
+                for name in sorted(differences.keys() - repeated.keys()):
+                    if not is_intended(name):
+                        print(f"note: only once in seed {seed}: {name} {differences[name]}")
+                for name, told in repeated.items():
                     if name in differences and not is_intended(name) and name not in unexplained:
                         unexplained[name] = told
                         print(
