@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""All features on real processes for an hour, with kills and restores. Nothing may keep growing."""
+"""All features on real processes for hours, with kills and restores. Nothing may keep growing."""
 
 import argparse
 import logging
@@ -108,7 +108,7 @@ class Soak:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--minutes", type=int, default=60)
+    parser.add_argument("--minutes", type=int, default=120)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--store", choices=KINDS, default="minio")
     options = parser.parse_args()
