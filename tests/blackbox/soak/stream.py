@@ -42,7 +42,12 @@ class Stream(contextlib.ExitStack):
         weir = self._processes.ask
         (self._processes.stage.folder / "reading.avsc").write_text(SCHEMA)
         self._schema_id = weir("schema", "register", f"{STREAM}-value", "reading.avsc")[0]["id"]
-        shared = (f"-p{PARTITIONS}", TIERED, "-csegment.bytes=1048576", "-clocal.retention.bytes=1048576")
+        shared = (
+            f"-p{PARTITIONS}",
+            TIERED,
+            "-csegment.bytes=1048576",
+            "-clocal.retention.bytes=1048576",
+        )
         weir("topic", "create", TABLE, *shared, "-ccleanup.policy=compact")
         weir(
             *("topic", "create", STREAM, *shared, "-cretention.ms=120000"),
@@ -65,7 +70,9 @@ class Stream(contextlib.ExitStack):
         return HEADER.pack(0, self._schema_id, number) + Random(number).randbytes(1000)
 
     def _new_consumer(self, settings: dict[str, object]) -> Consumer:
-        return Consumer(self._processes.kafka_settings() | {"group.id": GROUP} | settings, logger=LOG)
+        return Consumer(
+            self._processes.kafka_settings() | {"group.id": GROUP} | settings, logger=LOG
+        )
 
     def _produce(self, stopping: threading.Event) -> None:
         client = Producer(self._processes.kafka_settings(), logger=LOG)

@@ -61,7 +61,10 @@ def is_level(measure: str, samples: list[int]) -> bool:
     has_grown = fourth - second > allowed
     grows_steadily = min(third - second, fourth - third) > allowed / 4
     middle = quarters[1] + quarters[2]
-    peak = max(median(middle[i : i + SAMPLES_PER_MINUTE]) for i in range(max(1, len(middle) - SAMPLES_PER_MINUTE)))
+    peak = max(
+        median(middle[i : i + SAMPLES_PER_MINUTE])
+        for i in range(max(1, len(middle) - SAMPLES_PER_MINUTE))
+    )
     ends_above_peak = median(samples[-SAMPLES_PER_MINUTE:]) - peak > allowed
     return not (has_grown or grows_steadily or ends_above_peak)
 

@@ -30,7 +30,9 @@ def with_two_racks(on: Stage) -> clusters.Cluster:
     """Four nodes, the even ones in rack-0 and the odd ones in rack-1."""
     programs = with_flags(on, "--rack=rack-$((id % 2))")
     is_secured = isinstance(on.cluster, SecuredWeir)
-    cluster = SecuredWeir(4, programs) if is_secured else clusters.CheckedWeir(on.folder, 4, programs)
+    cluster = (
+        SecuredWeir(4, programs) if is_secured else clusters.CheckedWeir(on.folder, 4, programs)
+    )
     on.callback(cluster.stop)
     return cluster
 
