@@ -105,8 +105,8 @@ def measure_round(
 def failures_of(cluster: clusters.Cluster) -> dict[str, Callable[[], object]]:
     failures: dict[str, Callable[[], object]] = {"leader": cluster.kill_busiest}
     if isinstance(cluster, clusters.Weir):
-        failures["leader and active controller"] = lambda: cluster.run(
-            "dev", "kill", "--dir", cluster.dir, "busiest-node", "active-controller"
+        failures["leader and active controller"] = lambda: cluster.kill_named(
+            "busiest-node", "active-controller"
         )
     return failures
 

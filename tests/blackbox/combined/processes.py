@@ -35,11 +35,6 @@ class Processes(Launcher):
     def ask(self, *words: object, user: str = "admin") -> Any:
         return self.stage.weir(*self._words(words, user))
 
-    def lines(self, *words: object) -> list[Any]:
-        """For a command that prints one JSON value on each line."""
-        printed = self.stage.run("weir", *self._words(words, "admin"), "--format=json")
-        return [json.loads(line) for line in printed.split("\n")[:-1]]
-
     def attempt(self, *words: object) -> tuple[bool, Any]:
         """Whether the command succeeded for User:app, and what it printed even so."""
         ended = subprocess.run(
