@@ -64,7 +64,8 @@ readme_commands() {
   (cd "$repository" && /usr/bin/python3 -B -c '
 import sys
 from tests.docs.page import Page
-for step in Page(sys.stdin.read(), script=".ci/run").steps[:2]:
+text = sys.stdin.read()
+for step in Page(text[text.index("<!-- tested-by: .ci/run -->") :], script=".ci/run").steps[:2]:
     print(step.command)') <"$folder$clone/README.md"
 }
 
@@ -105,7 +106,7 @@ fi
 update_clone
 mapfile -t commands < <(readme_commands)
 [[ ${#commands[@]} -eq 2 && ${commands[0]} == ./quickstart* && ${commands[1]} == ./test* ]] ||
-  root_error "README's first commands are not ./quickstart and ./test: ${commands[*]}"
+  root_error "README's build commands are not ./quickstart and ./test: ${commands[*]}"
 # A second run in the same root must not pass on the results of the first.
 echo 'test --nocache_test_results' >"$folder/srv/$user/.bazelrc"
 case $only in
