@@ -12,12 +12,13 @@
 #
 # WEIR_BIN and WEIR_RELEASED_BIN are folders laid out as bazel-bin, to save building this version
 # and the released one. WEIR_STAGED is a folder from deploy/docker/build.sh --stage, to test the
-# images of another system or of a release.
+# images of another system or of a release. WEIR_RELEASED is the commit to upgrade from: by default
+# the previous release, or 299dfdf for 0.1.0.
 set -euo pipefail
 # shellcheck source=deploy/staging.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../../deploy/staging.sh"
 
-released=299dfdf
+released=${WEIR_RELEASED:-237d4ad4}
 
 [[ " $* " != *" --help "* ]] || { usage && exit; }
 tools=${WEIR_KUBE_TOOLS:-}
@@ -56,7 +57,7 @@ install_command() {
 stage_released() {
   local name
   mkdir "$work/released"
-  git -C "$root" archive $released | tar -x -C "$work/released"
+  git -C "$root" archive "$released" | tar -x -C "$work/released"
   root=$work/released stage_programs "${WEIR_RELEASED_BIN:-}" "$work/bin" weir weir-controller weir-storage
   for name in weir-controller weir-storage weir; do
     strip -o "$work/context/${name#weir-}.root/usr/bin/$name" "$work/bin/$name"
