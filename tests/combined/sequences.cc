@@ -96,9 +96,21 @@ bool WarnsOf(const v1::RestoreClusterResponse& preview, const std::string& topic
   });
 }
 
-// `due_until` is what the loss window promises of each topic that it covers.
+std::vector<PartitionId> UploadedPartitions(Deployment& deployment) {
+  std::vector<PartitionId> partitions;
+  for (const auto& [name, topic] : deployment.workload().topics) {
+    const TopicId id(topic.id);
+    const auto tiering = metadata::TopicConfigOf(deployment.site().image(), id).tiering;
+    if (!tiering.is_enabled || tiering.is_copy_disabled) continue;
+    for (int32_t i = 0; i < topic.partitions; ++i) partitions.push_back({id, PartitionIndex(i)});
+  }
+  return partitions;
+}
+
+// The loss window promises all that the partitions in `due` had before `due_until`, whatever the
+// preview says of them.
 Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deployment, WallTime at,
-                  WallTime due_until, bool covers_events) {
+                  WallTime due_until, const std::vector<PartitionId>& due) {
   const auto lacks_warning = [&](const std::string& start) {
     return std::ranges::none_of(preview.warnings(),
                                 [&](const std::string& each) { return each.starts_with(start); });
@@ -121,12 +133,12 @@ Restore RestoreOf(const v1::RestoreClusterResponse& preview, Deployment& deploym
           .complete_until = WallTime{each.complete_until_ms()},
           .reaches_restore_point =
               preview.has_restore_point() && each.missing_count() == 0 && !each.unavailable(),
-          .splits_transactions = WarnsOf(preview, topic.topic()),
-          .due_until = covers_events || topic.topic() != kEvents ? due_until : WallTime()};
+          .splits_transactions = WarnsOf(preview, topic.topic())};
       deployment.Tell("  " + topic.topic() + "/" + std::to_string(each.partition()) +
                       " is restored: " + each.ShortDebugString());
     }
   }
+  for (const PartitionId& partition : due) restore.tiered[partition].due_until = due_until;
   return restore;
 }
 
@@ -240,7 +252,7 @@ bool DestroyAndRestore(Deployment& deployment) {
   }
   const bool is_calm = deployment.chance().Happens(0.3) && deployment.Heal();
   if (is_calm) deployment.site().RunFor(kCalmTime);
-  const auto tiering = deployment.events_config().tiering;
+  const auto due = is_calm ? UploadedPartitions(deployment) : std::vector<PartitionId>();
   const WallTime destroyed_at = deployment.now();
   const WallTime due_until{is_calm ? destroyed_at.ms - kLossWindow.count() : 0};
   deployment.Tell("  the cluster is lost");
@@ -258,8 +270,7 @@ bool DestroyAndRestore(Deployment& deployment) {
   const auto restored = site.Call<v1::RestoreClusterResponse>("Restores/RestoreCluster", request);
   if (!deployment.Require(restored, "the restore fails")) return false;
   deployment.history().restores.push_back(
-      RestoreOf(*preview, deployment, destroyed_at, due_until,
-                tiering.is_enabled && !tiering.is_copy_disabled));
+      RestoreOf(*preview, deployment, destroyed_at, due_until, due));
   deployment.history().restores.back().rewinds_queue = rewinds_queue;
   // The backup may be from the moment at which the topic was being recreated.
   if (site.image().TopicNamed(kEvents) == nullptr) deployment.CreateEvents();
