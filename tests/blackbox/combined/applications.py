@@ -153,10 +153,13 @@ def replay(workload: Workload, topic: str, partition: Partition, *, is_final: bo
     began_at, deadline = now(), time.monotonic() + PATIENCE_S
     client.assign([TopicPartition(topic, partition.number, OFFSET_BEGINNING)])
     seen = []
+    previous = -1
     while not _is_end(message := client.poll(0.1)):
         assert time.monotonic() < deadline, f"{topic}/{partition.number} cannot be read to its end"
         if message is None or message.error():
             continue
+        assert message.offset() > previous, f"{topic}: {message.offset()} follows {previous}"
+        previous = message.offset()
         headers = dict(message.headers())
         if "__dlq.errors.omitted" not in headers:
             value = message.value() and message.value().decode()
