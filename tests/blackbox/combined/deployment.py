@@ -2,6 +2,7 @@
 """One run's cluster, with its topics, queue, route and applications."""
 
 import time
+from collections.abc import Sequence
 from functools import partial
 from random import Random
 from typing import Any
@@ -75,8 +76,10 @@ class Deployment:
             "min.cleanable.dirty.ratio": self.random.choice((0.01, 0.5)),
             "min.insync.replicas": replicas - 1,
         }
-        options = (f"-c{key}={value}" for key, value in settings.items())
+        assignments = [f"{key}={value}" for key, value in settings.items()]
+        options = (f"-c{each}" for each in assignments)
         self.weir("topic", "create", EVENTS, "-p2", f"-r{replicas}", *options)
+        eventually(partial(self._expect_settings, assignments))
 
     def _create_queue(self) -> None:
         allowed = "-cerrors.deadletterqueue.group.enable=true"
@@ -100,6 +103,12 @@ class Deployment:
         configs = self.weir("config", "get", "--topic", EVENTS)
         return next(each["value"] for each in configs if each["key"] == key)
 
+    def _expect_settings(self, assignments: Sequence[str]) -> None:
+        """The ledger excuses losses by the settings that the cluster reports."""
+        configs = self.weir("config", "get", "--topic", EVENTS)
+        missing = set(assignments) - {f"{each['key']}={each['value']}" for each in configs}
+        assert not missing, f"these settings have not taken effect: {missing}"
+
     def describe(self, since: int) -> None:
         """Looks up the topics, and notes which retention and compaction apply."""
         for each in self.weir("topic", "list"):
@@ -117,6 +126,7 @@ class Deployment:
     def configure(self, *settings: str) -> None:
         since = now()
         self.weir("topic", "configure", EVENTS, *settings)
+        eventually(partial(self._expect_settings, settings))
         self.describe(since)
 
     def await_replicas(self) -> None:
