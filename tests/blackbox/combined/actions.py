@@ -8,7 +8,7 @@ from tests.blackbox.combined.applications import EVENTS, QUEUE, replay
 from tests.blackbox.combined.deployment import Deployment
 from tests.blackbox.combined.history import now
 from tests.blackbox.combined.processes import CONTROLLER, IDS, NODES
-from tests.blackbox.combined.restore import destroy_and_restore
+from tests.blackbox.combined.restore import destroy_and_restore, settle_and_restore
 from tests.stage.stage import eventually
 
 
@@ -44,8 +44,8 @@ def trim(run: Deployment) -> None:
     end = int(max(written[-1:], default=0) * run.random.random())
     options = (EVENTS, "--partition", partition.number, "--before", end, "--yes")
     since = now()
-    run.processes.attempt("topic", "trim", *options)
-    run.history.note("trim", partition, end, since, now())
+    is_confirmed, _ = run.processes.attempt("topic", "trim", *options)
+    run.history.note("trim", partition, end, since, now(), is_confirmed)
 
 
 def recreate(run: Deployment) -> None:
@@ -148,6 +148,7 @@ ACTIONS: tuple[Callable[[Deployment], None], ...] = (
     elect_uncleanly,
     purge,
     destroy_and_restore,
+    settle_and_restore,
     kill,
     break_bucket,
     replay_events,

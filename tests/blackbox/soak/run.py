@@ -23,7 +23,7 @@ from tests.blackbox.combined.applications import (
 )
 from tests.blackbox.combined.deployment import ROUTE, Deployment
 from tests.blackbox.combined.processes import Processes
-from tests.blackbox.combined.restore import destroy_and_restore
+from tests.blackbox.combined.restore import SETTLE_S, settle_and_restore
 from tests.blackbox.combined.run import FEATURES, judge, keep_logs
 from tests.blackbox.soak.stream import Stream
 from tests.blackbox.soak.usage import Usage
@@ -65,7 +65,7 @@ class Soak:
     def perform(self, minutes: int) -> None:
         self._processes.boot()
         self._processes.ask("config", "set", "weir.remote.backup.retention.ms=60000")
-        self._round([kill, destroy_and_restore])
+        self._round([kill, settle_and_restore])
         with SourceCluster() as standby, Stream(self._processes, standby) as stream:
             pids = {name: self._processes.running[name].pid for name in SURVIVORS}
             pids |= {f"standby {p['name']}": p["pid"] for p in standby.weir("dev", "status")}
@@ -80,7 +80,7 @@ class Soak:
             growing = usage.report()
             stream.judge()
         before = stream.describe()
-        self._round([kill, destroy_and_restore])
+        self._round([kill, settle_and_restore])
         stream.expect_restored(before)
         never = {"topic trim", "queue purge"} - self._processes.succeeded
         assert not never, f"these have never succeeded: {never}"
@@ -89,7 +89,7 @@ class Soak:
     def _new_deployment(self) -> Deployment:
         workload = Workload(self._processes, set(FEATURES), producer_settings={})
         run = Deployment(workload, self._random)
-        run.loss_window_s = 20
+        run.loss_window_s = SETTLE_S
         return run
 
     def _round(self, steps: Iterable[Callable[[Deployment], None]]) -> None:

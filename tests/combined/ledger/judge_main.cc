@@ -50,10 +50,14 @@ Read NextRead() {
 }
 
 Restore NextRestore() {
-  Restore restore{.at = Time(), .backed_up_at = Time()};
+  Restore restore{.at = Time(),
+                  .backed_up_at = Time(),
+                  .keeps_routes_exact = Flag(),
+                  .has_current_groups = Flag(),
+                  .due_until = Time()};
   for (int64_t left = Number(); left > 0; --left) {
     const PartitionId partition = NextPartition();
-    restore.tiered[partition] = {Offset(Number()), Time(), Flag(), Flag()};
+    restore.tiered[partition] = {Offset(Number()), Time(), Flag(), Flag(), Time()};
   }
   return restore;
 }
@@ -78,7 +82,7 @@ bool Add(const std::string& kind, History& history) {
   } else if (kind == "compaction") {
     history.compactions.push_back({NextTopic(), Number(), NextPeriod()});
   } else if (kind == "trim") {
-    history.trims.push_back({NextPartition(), Offset(Number()), NextPeriod()});
+    history.trims.push_back({NextPartition(), Offset(Number()), NextPeriod(), Flag()});
   } else if (kind == "election") {
     history.elections.push_back({NextPartition(), Offset(Number()), NextPeriod()});
   } else if (kind == "purge") {
