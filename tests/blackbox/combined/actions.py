@@ -137,19 +137,12 @@ def _abort_hanging_transactions(run: Deployment, partition: str) -> None:
             raise
 
 
-ACTIONS: tuple[Callable[[Deployment], None], ...] = (
-    add_partitions,
-    change_settings,
-    trim,
-    recreate,
-    reassign,
-    switch_security,
-    switch_tiering,
-    elect_uncleanly,
-    purge,
-    destroy_and_restore,
-    settle_and_restore,
-    kill,
-    break_bucket,
-    replay_events,
+Action = Callable[[Deployment], None]
+DESTRUCTIVE: tuple[Action, ...] = (
+    *(change_settings, trim, recreate, elect_uncleanly, purge),
+    *(destroy_and_restore, settle_and_restore),
+)
+ACTIONS: tuple[Action, ...] = (
+    *DESTRUCTIVE,
+    *(add_partitions, reassign, switch_security, switch_tiering, kill, break_bucket, replay_events),
 )

@@ -17,6 +17,7 @@ from tests.blackbox.combined.history import (
     REJECTED,
     History,
     Partition,
+    Read,
     Record,
     Sighting,
     Transaction,
@@ -166,8 +167,10 @@ def replay(workload: Workload, topic: str, partition: Partition, *, is_final: bo
             sighting = Sighting(int(headers["id"]), message.key().decode(), value)
             seen.append((message.offset(), sighting))
     fields = (partition, began_at, now(), message.offset(), is_final, len(seen), seen)
-    workload.history.note(READ_KINDS.get(topic, "read"), *fields)
     client.close()
+    workload.history.reads.append(Read(READ_KINDS.get(topic, "read"), *fields))
+    if is_final and topic in READ_KINDS:
+        workload.history.note_output(topic, set(seen))
 
 
 def _is_end(message: Any) -> bool:

@@ -168,10 +168,9 @@ class Deployment:
             worker.raise_failure()
 
     def audit(self) -> None:
-        self.configure("retention.ms=-1")
-        self.await_replicas()
         self.stop_applications()
         eventually(self._catch_up)
+        self.history.reads = [each._replace(is_final=False) for each in self.history.reads]
         for topic in (EVENTS, ORDERS, ROUTE_TARGET, DEAD_LETTERS):
             for partition in self.workload.partitions.get(topic, []):
                 applications.replay(self.workload, topic, partition, is_final=True)

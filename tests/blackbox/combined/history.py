@@ -52,6 +52,17 @@ class Transaction:
     settled_at: int | None = None
 
 
+class Read(NamedTuple):
+    kind: str
+    partition: Partition
+    began_at: int
+    ended_at: int
+    end: int
+    is_final: bool
+    length: int
+    records: list[tuple[int, Sighting]]
+
+
 @dataclass
 class Setting:
     """A retention or a compaction, and when it applied."""
@@ -69,6 +80,9 @@ class History:
     settings: dict[str, list[Setting]] = field(default_factory=dict)
     # The other lines, each as its kind and its fields.
     facts: list[tuple[Any, ...]] = field(default_factory=list)
+    reads: list[Read] = field(default_factory=list)
+    # By topic, the route's copies and the dead letters that an audit has read, with their offsets.
+    outputs: dict[str, set[tuple[int, Sighting]]] = field(default_factory=dict)
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
     def add(self, to: list[Any], item: Any) -> int:
@@ -89,11 +103,17 @@ class History:
         elif not current and ms is not None:
             periods.append(Setting(topic, ms, since))
 
+    def note_output(self, topic: str, seen: set[tuple[int, Sighting]]) -> None:
+        """The ledger asks for a copy only while the original is in its topic."""
+        missing = self.outputs.get(topic, set()) - seen
+        assert not missing, f"{topic} has lost {len(missing)} records, such as {min(missing)}"
+        self.outputs[topic] = seen
+
     def text(self) -> str:
         lines = [("record", astuple(each)) for each in self.records]
         lines += [("transaction", astuple(each)) for each in self.transactions]
         lines += [(kind, astuple(each)) for kind, its in self.settings.items() for each in its]
-        return "".join(" ".join(_words(line)) + "\n" for line in lines + self.facts)
+        return "".join(" ".join(_words(line)) + "\n" for line in (*lines, *self.facts, *self.reads))
 
     def violations(self) -> list[str]:
         judged = subprocess.run(

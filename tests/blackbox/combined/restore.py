@@ -53,6 +53,8 @@ def destroy_and_restore(run: Deployment, due_until: int = 0) -> None:
         *("restore", lost_at, _milliseconds(preview["backed_up_at"])),
         *(keeps_routes_exact, has_current_groups, due_until, len(partitions), partitions),
     )
+    if not due_until:
+        run.history.outputs.clear()
     run.start_applications()
 
 

@@ -15,7 +15,7 @@ from random import Random
 sys.path.insert(0, str(Path(__file__).resolve().parents[3]))
 
 from tests.blackbox.blackbox_test import VIOLATIONS_SHOWN, seed_range
-from tests.blackbox.combined.actions import ACTIONS
+from tests.blackbox.combined.actions import ACTIONS, DESTRUCTIVE, Action
 from tests.blackbox.combined.applications import Workload
 from tests.blackbox.combined.deployment import Deployment
 from tests.blackbox.combined.processes import Processes
@@ -34,13 +34,28 @@ def perform(run: Deployment, actions: int) -> None:
     run.install()
     for action in chosen:
         run.run_for(0.5, 2)
-        print(f"  {time.strftime('%T')} {action.__name__}", flush=True)
-        action(run)
+        act(run, action)
     run.run_for(1, 2)
     judge(run)
 
 
+def act(run: Deployment, action: Action) -> None:
+    if action in DESTRUCTIVE:
+        # What the action may destroy would excuse an earlier loss of the same records.
+        _judge_so_far(run)
+        run.start_applications()
+        run.run_for(1, 2)
+    print(f"  {time.strftime('%T')} {action.__name__}", flush=True)
+    action(run)
+
+
 def judge(run: Deployment) -> None:
+    run.configure("retention.ms=-1")
+    run.await_replicas()
+    _judge_so_far(run)
+
+
+def _judge_so_far(run: Deployment) -> None:
     run.audit()
     records = run.history.records
     acknowledged = sum(record.offset is not None for record in records)
@@ -62,7 +77,7 @@ def keep_logs(run: Deployment, prefix: str) -> Path:
 
 def passes(seed: int, actions: int, store_kind: str) -> bool:
     random = Random(seed)
-    features = {each for each in FEATURES if random.random() < 0.65}
+    features = {each for each in FEATURES if random.random() < 0.65 or seed == 1}
     print(f"seed {seed}: {' '.join(sorted(features))}", flush=True)
     with Store(store_kind) as store, Stage() as stage:
         logging.basicConfig(filename=stage.folder / "clients.log", level=logging.INFO, force=True)

@@ -6,7 +6,7 @@ import argparse
 import logging
 import sys
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from pathlib import Path
 from random import Random
 
@@ -24,7 +24,7 @@ from tests.blackbox.combined.applications import (
 from tests.blackbox.combined.deployment import ROUTE, Deployment
 from tests.blackbox.combined.processes import Processes
 from tests.blackbox.combined.restore import SETTLE_S, settle_and_restore
-from tests.blackbox.combined.run import FEATURES, judge, keep_logs
+from tests.blackbox.combined.run import FEATURES, act, judge, keep_logs
 from tests.blackbox.soak.stream import Stream
 from tests.blackbox.soak.usage import Usage
 from tests.blackbox.worker import Worker
@@ -92,14 +92,13 @@ class Soak:
         run.loss_window_s = SETTLE_S
         return run
 
-    def _round(self, steps: Iterable[Callable[[Deployment], None]]) -> None:
+    def _round(self, steps: Iterable[actions.Action]) -> None:
         """The ledger needs all of a round's records, so each has new topics."""
         run = self.run = self._new_deployment()
         run.deploy()
         for step in steps:
             run.run_for(5, 10)
-            print(f"  {time.strftime('%T')} {step.__name__}", flush=True)
-            step(run)
+            act(run, step)
         run.run_for(1, 2)
         judge(run)
         self._processes.expect_running()
