@@ -2,7 +2,6 @@
 """One run's cluster, with its topics, queue, route and applications."""
 
 import time
-from collections.abc import Sequence
 from functools import partial
 from random import Random
 from typing import Any
@@ -37,6 +36,8 @@ class Deployment:
         self.installed_at = 0
         self.loss_window_s = LOSS_WINDOW_S
         self._topic_numbers: dict[str, int] = {}
+        # Every setting of the events topic, in the order of the requests.
+        self._requested: list[tuple[str, str]] = []
         self._workers: list[Worker] = []
 
     def install(self) -> None:
@@ -75,11 +76,11 @@ class Deployment:
             "delete.retention.ms": TOMBSTONE_MS,
             "min.cleanable.dirty.ratio": self.random.choice((0.01, 0.5)),
             "min.insync.replicas": replicas - 1,
+            "compression.type": "producer",
         }
-        assignments = [f"{key}={value}" for key, value in settings.items()]
-        options = (f"-c{each}" for each in assignments)
+        options = (f"-c{key}={value}" for key, value in settings.items())
         self.weir("topic", "create", EVENTS, "-p2", f"-r{replicas}", *options)
-        eventually(partial(self._expect_settings, assignments))
+        self._requested += [(key, str(value)) for key, value in settings.items()]
 
     def _create_queue(self) -> None:
         allowed = "-cerrors.deadletterqueue.group.enable=true"
@@ -100,17 +101,25 @@ class Deployment:
         return self.weir("topic", "describe", EVENTS)
 
     def setting(self, key: str) -> str:
-        configs = self.weir("config", "get", "--topic", EVENTS)
-        return next(each["value"] for each in configs if each["key"] == key)
+        """As the operator has asked for it, since the ledger excuses losses by it."""
+        return dict(self._requested)[key]
 
-    def _expect_settings(self, assignments: Sequence[str]) -> None:
-        """The ledger excuses losses by the settings that the cluster reports."""
+    def _reported_settings(self) -> set[tuple[str, str]]:
+        keys = dict(self._requested)
         configs = self.weir("config", "get", "--topic", EVENTS)
-        missing = set(assignments) - {f"{each['key']}={each['value']}" for each in configs}
-        assert not missing, f"these settings have not taken effect: {missing}"
+        return {(each["key"], each["value"]) for each in configs if each["key"] in keys}
+
+    def _expect_settings(self) -> None:
+        missing = dict(self._requested).items() - self._reported_settings()
+        assert not missing, f"these settings are not in effect: {missing}"
+
+    def accept_earlier_settings(self) -> None:
+        """A backup can be from before the last changes."""
+        self._requested += self._reported_settings() & set(self._requested)
 
     def describe(self, since: int) -> None:
         """Looks up the topics, and notes which retention and compaction apply."""
+        eventually(self._expect_settings)
         for each in self.weir("topic", "list"):
             topic = self._topic_numbers.setdefault(each["topic_id"], len(self._topic_numbers))
             partitions = [Partition(topic, number) for number in range(each["partitions"])]
@@ -126,7 +135,7 @@ class Deployment:
     def configure(self, *settings: str) -> None:
         since = now()
         self.weir("topic", "configure", EVENTS, *settings)
-        eventually(partial(self._expect_settings, settings))
+        self._requested += [each.partition("=")[::2] for each in settings]
         self.describe(since)
 
     def await_replicas(self) -> None:

@@ -42,7 +42,10 @@ def destroy_and_restore(run: Deployment, due_until: int = 0) -> None:
     preview = run.weir("cluster", "restore", "--nodes", len(NODES), "--dry-run")
     run.weir("cluster", "restore", "--yes")
     if all(each["topic"] != EVENTS for each in preview["topics"]):
+        assert not due_until, f"the restore leaves out {EVENTS}: {preview}"
         run.create_events()
+    elif not due_until:
+        run.accept_earlier_settings()
     run.describe(lost_at)
     promises = _promises_of(preview, run)
     assert due <= promises.keys(), f"the restore leaves out tiered partitions: {preview}"
