@@ -16,9 +16,11 @@ def add_partitions(run: Deployment) -> None:
     # Records then reach the new partition before the queue's first fetch does.
     run.workload.is_queue_paused = True
     run.run_for(1, 1)
-    run.weir("topic", "add-partitions", EVENTS, len(run.workload.partitions[EVENTS]) + 1)
+    partitions = run.workload.partitions[EVENTS]
+    run.weir("topic", "add-partitions", EVENTS, len(partitions) + 1)
     # librdkafka rejects a record for a partition that it has not heard of.
     run.run_for(1.5, 1.5)
+    partitions.append(partitions[0]._replace(number=len(partitions)))
     run.describe(now())
     run.run_for(1, 2)
     run.workload.is_queue_paused = False
@@ -51,6 +53,7 @@ def trim(run: Deployment) -> None:
 def recreate(run: Deployment) -> None:
     run.stop_applications()
     run.weir("topic", "delete", EVENTS, "--yes")
+    del run.workload.partitions[EVENTS]
     since = now()
     run.create_events()
     run.describe(since)

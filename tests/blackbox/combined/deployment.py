@@ -19,6 +19,7 @@ from tests.blackbox.combined.history import ACCEPTED, Partition, now
 from tests.blackbox.worker import Worker
 from tests.stage.stage import eventually
 
+TOPICS = (EVENTS, ORDERS, ROUTE_TARGET, DEAD_LETTERS)
 ROUTE = "sorter"
 LOSS_WINDOW_S = 2
 TOMBSTONE_MS = 5000
@@ -33,11 +34,10 @@ class Deployment:
         self.history = workload.history
         self.features = workload.features
         self.weir = workload.processes.ask
-        self.installed_at = 0
+        self.changed_at = 0
         self.loss_window_s = LOSS_WINDOW_S
         self._topic_numbers: dict[str, int] = {}
-        # Every setting of the events topic, in the order of the requests.
-        self._requested: list[tuple[str, str]] = []
+        self._requested: dict[str, str] = {}
         self._workers: list[Worker] = []
 
     def install(self) -> None:
@@ -62,7 +62,7 @@ class Deployment:
             self.weir("route", "create", *route, user="app")
         self.describe(since=0)
         self.start_applications()
-        self.installed_at = now()
+        self.changed_at = now()
 
     def create_events(self) -> None:
         replicas = self.random.choice((2, 3))
@@ -76,11 +76,10 @@ class Deployment:
             "delete.retention.ms": TOMBSTONE_MS,
             "min.cleanable.dirty.ratio": self.random.choice((0.01, 0.5)),
             "min.insync.replicas": replicas - 1,
-            "compression.type": "producer",
         }
         options = (f"-c{key}={value}" for key, value in settings.items())
         self.weir("topic", "create", EVENTS, "-p2", f"-r{replicas}", *options)
-        self._requested += [(key, str(value)) for key, value in settings.items()]
+        self._requested = {key: str(value) for key, value in settings.items()}
 
     def _create_queue(self) -> None:
         allowed = "-cerrors.deadletterqueue.group.enable=true"
@@ -102,28 +101,29 @@ class Deployment:
 
     def setting(self, key: str) -> str:
         """As the operator has asked for it, since the ledger excuses losses by it."""
-        return dict(self._requested)[key]
-
-    def _reported_settings(self) -> set[tuple[str, str]]:
-        keys = dict(self._requested)
-        configs = self.weir("config", "get", "--topic", EVENTS)
-        return {(each["key"], each["value"]) for each in configs if each["key"] in keys}
+        return self._requested[key]
 
     def _expect_settings(self) -> None:
-        missing = dict(self._requested).items() - self._reported_settings()
+        configs = self.weir("config", "get", "--topic", EVENTS)
+        missing = self._requested.items() - {(each["key"], each["value"]) for each in configs}
         assert not missing, f"these settings are not in effect: {missing}"
 
-    def accept_earlier_settings(self) -> None:
-        """A backup can be from before the last changes."""
-        self._requested += self._reported_settings() & set(self._requested)
-
-    def describe(self, since: int) -> None:
-        """Looks up the topics, and notes which retention and compaction apply."""
-        eventually(self._expect_settings)
+    def _expect_topics(self) -> None:
+        """The ledger judges only partitions that are read, so none may vanish or change its id."""
+        listed = {}
         for each in self.weir("topic", "list"):
             topic = self._topic_numbers.setdefault(each["topic_id"], len(self._topic_numbers))
-            partitions = [Partition(topic, number) for number in range(each["partitions"])]
-            self.workload.partitions[each["topic"]] = partitions
+            listed[each["topic"]] = [Partition(topic, i) for i in range(each["partitions"])]
+        known = self.workload.partitions
+        changed = [name for name in known if listed.get(name) != known[name]]
+        assert not changed, f"these topics are missing, or have other ids or partitions: {changed}"
+        known |= {name: listed[name] for name in TOPICS if name in listed}
+
+    def describe(self, since: int) -> None:
+        """Checks the topics after a change, and notes which retention and compaction apply."""
+        eventually(self._expect_settings)
+        eventually(self._expect_topics)
+        self.changed_at = now()
         topic = self.workload.partitions[EVENTS][0].topic
         retention_ms = int(self.setting("retention.ms"))
         tombstone_ms = TOMBSTONE_MS if "compact" in self.setting("cleanup.policy") else None
@@ -135,7 +135,7 @@ class Deployment:
     def configure(self, *settings: str) -> None:
         since = now()
         self.weir("topic", "configure", EVENTS, *settings)
-        self._requested += [each.partition("=")[::2] for each in settings]
+        self._requested.update(each.split("=") for each in settings)
         self.describe(since)
 
     def await_replicas(self) -> None:
@@ -180,8 +180,8 @@ class Deployment:
         self.stop_applications()
         eventually(self._catch_up)
         self.history.reads = [each._replace(is_final=False) for each in self.history.reads]
-        for topic in (EVENTS, ORDERS, ROUTE_TARGET, DEAD_LETTERS):
-            for partition in self.workload.partitions.get(topic, []):
+        for topic, partitions in self.workload.partitions.items():
+            for partition in partitions:
                 applications.replay(self.workload, topic, partition, is_final=True)
 
     def _catch_up(self) -> None:

@@ -25,11 +25,11 @@ def settle_and_restore(run: Deployment) -> None:
 def destroy_and_restore(run: Deployment, due_until: int = 0) -> None:
     def is_backed_up() -> None:
         backed_up_at = run.weir("bucket", "status")["last_backup"]
-        assert _milliseconds(backed_up_at) > run.installed_at + run.loss_window_s * 1000
+        assert _milliseconds(backed_up_at) > run.changed_at + run.loss_window_s * 1000
 
     eventually(is_backed_up)
     tiered = {ORDERS, ROUTE_TARGET, DEAD_LETTERS}
-    if due_until and run.setting("remote.storage.enable") == "true":
+    if run.setting("remote.storage.enable") == "true":
         tiered.add(EVENTS)
     due = {each for topic in tiered for each in run.workload.partitions.get(topic, [])}
     # The newest backup is then from a moment at which they were at work.
@@ -41,11 +41,6 @@ def destroy_and_restore(run: Deployment, due_until: int = 0) -> None:
     run.processes.boot()
     preview = run.weir("cluster", "restore", "--nodes", len(NODES), "--dry-run")
     run.weir("cluster", "restore", "--yes")
-    if all(each["topic"] != EVENTS for each in preview["topics"]):
-        assert not due_until, f"the restore leaves out {EVENTS}: {preview}"
-        run.create_events()
-    elif not due_until:
-        run.accept_earlier_settings()
     run.describe(lost_at)
     promises = _promises_of(preview, run)
     assert due <= promises.keys(), f"the restore leaves out tiered partitions: {preview}"
