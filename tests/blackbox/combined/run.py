@@ -64,6 +64,7 @@ def _judge_so_far(run: Deployment) -> None:
     for line in violations[:VIOLATIONS_SHOWN]:
         print(f"  {line}")
     assert acknowledged, "nothing was written"
+    assert acknowledged == len(records), "the ledger cannot judge records that have no offset"
     assert not violations, f"{len(violations)} violations"
 
 
