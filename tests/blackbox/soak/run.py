@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""All features on real processes for hours, with kills and restores. Nothing may keep growing."""
+"""All features on real processes for hours, with kills and restores, in search of leaks."""
 
 import argparse
 import logging
@@ -74,6 +74,7 @@ class Soak:
             deadline = time.monotonic() + minutes * 60
             while time.monotonic() < deadline:
                 self._round(self._random.sample(ROUND, len(ROUND)))
+                sampler.raise_failure()
                 stream.raise_failure()
                 stream.restore_table()
             sampler.join()

@@ -4,6 +4,7 @@
 import contextlib
 import struct
 import threading
+from functools import partial
 from random import Random
 from typing import Any
 
@@ -13,9 +14,11 @@ from tests.blackbox.combined.applications import LOG
 from tests.blackbox.combined.deployment import TIERED
 from tests.blackbox.combined.processes import Processes
 from tests.blackbox.worker import Worker
-from tests.stage.stage import PATIENCE_S, Stage, eventually
+from tests.stage.source_cluster import SourceCluster
+from tests.stage.stage import PATIENCE_S, eventually
 
 STREAM, TABLE, MIRROR, GROUP = "stream", "stream-table", "standby", "readers"
+SOURCE, STANDBY = "source", "standby"
 SCHEMA = '{"type": "fixed", "name": "Reading", "size": 1008}'
 # Confluent's framing, and the record's number as the start of its payload.
 HEADER = struct.Struct(">bIQ")
@@ -24,19 +27,21 @@ PARTITIONS = 2
 
 
 class Stream(contextlib.ExitStack):
-    def __init__(self, processes: Processes, standby: Stage) -> None:
+    def __init__(self, processes: Processes, standby: SourceCluster) -> None:
         super().__init__()
         self._processes = processes
         self._standby = standby
         self._sent = 0
         self._due_in_bucket = KEYS
-        self._received: set[int] = set()
+        self._received: dict[str, set[int]] = {SOURCE: set(), STANDBY: set()}
         self._create_topics()
         self._create_mirror()
         self._producer = Worker("stream producer", self._produce)
-        self._consumer = Worker("stream consumer", self._consume)
-        self.callback(self._producer.stop)
-        self.callback(self._consumer.stop)
+        self._consumers = [
+            Worker(f"{site} consumer", partial(self._consume, site)) for site in self._received
+        ]
+        for worker in (self._producer, *self._consumers):
+            self.callback(worker.stop)
 
     def _create_topics(self) -> None:
         weir = self._processes.ask
@@ -65,14 +70,15 @@ class Stream(contextlib.ExitStack):
             *(f"--source={self._processes.addresses('kafka')}", f"--source-ca={files}/ca.crt"),
             *(f"--source-cert={files}/admin.crt", f"--source-key={files}/admin.key"),
         )
+        eventually(partial(self._standby.weir, "topic", "describe", STREAM))
 
     def _value(self, number: int) -> bytes:
         return HEADER.pack(0, self._schema_id, number) + Random(number).randbytes(1000)
 
-    def _new_consumer(self, settings: dict[str, object]) -> Consumer:
-        return Consumer(
-            self._processes.kafka_settings() | {"group.id": GROUP} | settings, logger=LOG
-        )
+    def _new_consumer(self, settings: dict[str, object], site: str = SOURCE) -> Consumer:
+        of_source = self._processes.kafka_settings() | {"group.id": GROUP}
+        of_standby = {"bootstrap.servers": self._standby.kafka, "group.id": f"{STANDBY}-{GROUP}"}
+        return Consumer((of_source if site == SOURCE else of_standby) | settings, logger=LOG)
 
     def _produce(self, stopping: threading.Event) -> None:
         client = Producer(self._processes.kafka_settings(), logger=LOG)
@@ -85,13 +91,13 @@ class Stream(contextlib.ExitStack):
             client.poll(0)
         assert client.flush(PATIENCE_S) == 0, "records are not acknowledged"
 
-    def _consume(self, stopping: threading.Event) -> None:
-        client = self._new_consumer({"auto.offset.reset": "earliest"})
+    def _consume(self, site: str, stopping: threading.Event) -> None:
+        client = self._new_consumer({"auto.offset.reset": "earliest"}, site)
         client.subscribe([STREAM])
         while not stopping.is_set():
             for message in client.consume(1000, 0.5):
                 if not message.error():
-                    self._received.add(self._number_of(message))
+                    self._received[site].add(self._number_of(message))
         client.close()
 
     def _number_of(self, message: Any) -> int:
@@ -100,9 +106,11 @@ class Stream(contextlib.ExitStack):
         assert (message.key(), message.value()) == sent, f"record {number} has changed"
         return number
 
-    def _expect_table(self, topic: str) -> None:
+    def _expect_table(self, topic: str, site: str = SOURCE) -> None:
         """Each key's last value must be no older than the last one that is due in the bucket."""
-        client = self._new_consumer({"enable.auto.commit": False, "enable.partition.eof": True})
+        client = self._new_consumer(
+            {"enable.auto.commit": False, "enable.partition.eof": True}, site
+        )
         unread = set(range(PARTITIONS))
         last = dict.fromkeys(range(KEYS), -1)
         with contextlib.closing(client):
@@ -116,7 +124,7 @@ class Stream(contextlib.ExitStack):
                 elif message.error().name() == "_PARTITION_EOF":
                     unread.discard(message.partition())
         stale = [key for key, number in last.items() if number < self._due_in_bucket - KEYS]
-        assert not stale, f"{len(stale)} keys of {topic} are missing or stale"
+        assert not stale, f"{len(stale)} keys of {topic} are missing or stale at the {site}"
 
     def describe(self) -> dict[str, object]:
         """What a restore must keep of the stream, whose records soon expire."""
@@ -137,8 +145,8 @@ class Stream(contextlib.ExitStack):
         print(f"the restore has kept the table, the schema, and the offsets {after['commits']}")
 
     def raise_failure(self) -> None:
-        self._producer.raise_failure()
-        self._consumer.raise_failure()
+        for worker in (self._producer, *self._consumers):
+            worker.raise_failure()
 
     def restore_table(self) -> None:
         """Restores the compacted topic under another name. Call it once in each round."""
@@ -151,15 +159,20 @@ class Stream(contextlib.ExitStack):
 
     def judge(self) -> None:
         def all_are_received() -> None:
-            missing = set(range(self._sent)) - self._received
-            assert not missing, f"{len(missing)} records are missing, from {min(missing)} on"
+            for site, received in self._received.items():
+                missing = set(range(self._sent)) - received
+                assert not missing, f"the {site} lacks {len(missing)} records, from {min(missing)}"
 
         self._producer.join()
         self._due_in_bucket = self._sent
         eventually(all_are_received)
-        self._consumer.join()
+        for consumer in self._consumers:
+            consumer.join()
         self._standby.weir("mirror", "verify", MIRROR)
-        print(f"the stream's {self._sent} records have all arrived, and the standby matches")
+        # That command does not compare what the standby has deleted.
+        for topic in (STREAM, TABLE):
+            self._expect_table(topic, STANDBY)
+        print(f"the stream's {self._sent} records have all arrived at both clusters")
 
 
 def _expect_ack(error: Any, _: Any) -> None:
