@@ -36,6 +36,12 @@ size_t MapBytes(const Cleanable& cleanable, const RunOptions& options) {
   return static_cast<size_t>(std::min<uint64_t>(enough, options.map_bytes));
 }
 
+std::unexpected<Error> MissingBatches(const ClosedSegment& segment) {
+  return Fail(Error::Kind::kCorrupt, "the log is damaged before offset " +
+                                         std::to_string(segment.end.value()) +
+                                         ": some batches are missing");
+}
+
 // Lives in the frame of CleanLog.
 class Run {
  public:
@@ -225,13 +231,22 @@ host::Task<Result<void>> Run::CleanGroup(Group group, BatchFilter& filter) {
 host::Task<Result<void>> Run::WriteGroup(Group group, BatchFilter& filter, Output& output) {
   for (const ClosedSegment& segment : group) {
     SegmentBatches reader(log_, segment.base, segment.end, options_.piece_bytes, stop_);
+    uint64_t bytes_read = 0;
     for (bool is_last = false; !is_last;) {
       auto piece = co_await reader.Next();
       if (!piece) co_return std::unexpected(piece.error());
       is_last = piece->is_last;
       const Batches& batches = piece->batches;
+      bytes_read += piece->bytes;
+      const bool is_all_read = bytes_read >= segment.bytes;
+      if (batches.empty() && !is_all_read && log_.start() <= segment.base) {
+        co_return MissingBatches(segment);
+      }
+      if (batches.empty()) break;
+      const bool ends_group = is_all_read && &segment == &group.back();
+      const Offset group_end = ends_group ? batches.back().header.end_offset() : group.back().end;
       Verdicts verdicts = co_await host::Computed(
-          host_.work, [&] { return Judge(batches, group.back().end, filter, output); });
+          host_.work, [&] { return Judge(batches, group_end, filter, output); });
       for (size_t i = 0; i < batches.size(); ++i) {
         const Offset end = batches[i].header.end_offset();
         auto put = co_await Put(group, end, std::move(verdicts[i]), output);
@@ -287,6 +302,7 @@ host::Task<Result<void>> Run::WriteFront(const ClosedSegment& segment, Output& o
     if (auto paid = co_await Pay(piece->bytes); !paid) co_return paid;
     if (auto wrote = co_await Flush(output); !wrote) co_return wrote;
   }
+  if (output.unwritten_front > 0 && log_.start() <= segment.base) co_return MissingBatches(segment);
   output.unwritten_front = 0;
   co_return Result<void>();
 }

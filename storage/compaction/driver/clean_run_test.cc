@@ -155,6 +155,40 @@ TEST(CleanRun, SaysWhereASegmentIsDamaged) {
   EXPECT_FALSE(t.Run());
 }
 
+// A segment that was downloaded from a compacted bucket can end in a gap.
+TEST(CleanRun, CleansSegmentsThatEndInAGap) {
+  RunFixture t;
+  t.config.segment_bytes = 1;
+  for (int segment = 0; segment < 3; ++segment) {
+    for (int i = 0; i < 10; ++i) t.log.Append({{"a", std::to_string((segment * 10) + i)}});
+    const size_t kept = t.log.segments.back().bytes.size();
+    t.log.Append({{"gap", ""}});
+    t.log.segments.back().bytes.resize(kept);
+    t.log.Roll();
+  }
+  const auto report = t.Run();
+  ASSERT_TRUE(report) << report.error();
+  EXPECT_EQ(report->clean_end, Offset(33));
+  EXPECT_EQ(t.log.Batches().Values(), (Values{{"a", "29"}}));
+  ASSERT_EQ(t.log.segments.size(), 4U);
+  EXPECT_FALSE(t.log.segments[1].bytes.empty());
+  EXPECT_TRUE(t.Run());
+}
+
+TEST(CleanRun, DoesNotTakeAnUnreadableBatchForAGap) {
+  RunFixture t;
+  for (int i = 0; i < 10; ++i) t.log.Append({{"a", std::to_string(i)}});
+  const size_t last = t.log.segments[0].bytes.size();
+  t.log.Append({{"b", "1"}});
+  t.log.Roll();
+  // No checksum covers the base offset, which now lies beyond the segment.
+  t.log.segments[0].bytes[last] = 1;
+  const auto report = t.Run();
+  ASSERT_FALSE(report);
+  EXPECT_EQ(report.error().kind, Error::Kind::kCorrupt);
+  EXPECT_EQ(t.log.replaced, 0);
+}
+
 TEST(CleanRun, AFullDiskLeavesTheLogAsItIs) {
   RunFixture t;
   for (int i = 0; i < 20; ++i) t.log.Append({{"a", std::to_string(i)}});

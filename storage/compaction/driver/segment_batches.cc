@@ -22,7 +22,7 @@ host::Task<Result<SegmentBatches::Piece>> SegmentBatches::Next() {
 
 Result<SegmentBatches::Piece> SegmentBatches::Split(Bytes bytes) {
   Piece piece{.batches = {}, .bytes = bytes.size()};
-  if (bytes.empty()) return Damaged("its last batches are missing");
+  if (bytes.empty()) return Piece{.is_last = true};
   records::BatchRun run(std::move(bytes));
   while (true) {
     auto batch = run.Next();

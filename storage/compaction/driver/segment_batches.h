@@ -26,7 +26,8 @@ class SegmentBatches {
     bool is_last = false;
   };
 
-  // From the batch that holds `from` to the one that ends at `end`.
+  // From the batch that holds `from` to the last one below `end`. A segment from a compacted
+  // bucket can end in a gap, and its last piece is then empty.
   SegmentBatches(CleanableLog& log, Offset from, Offset end, size_t piece_bytes,
                  std::shared_ptr<RunStop> stop)
       : log_(log),

@@ -53,6 +53,9 @@ def judge(run: Deployment) -> None:
     run.configure("retention.ms=-1")
     run.await_replicas()
     _judge_so_far(run)
+    # No client notices a cleaner that has given up, and these tests damage no disk.
+    for log in run.processes.stage.folder.glob("node-*.log"):
+        assert b"cannot clean " not in log.read_bytes(), f"compaction has failed, see {log.name}"
 
 
 def _judge_so_far(run: Deployment) -> None:
