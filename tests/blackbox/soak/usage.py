@@ -11,6 +11,7 @@ from tests.s3.store import Store
 
 INTERVAL_S = 10
 SAMPLES_PER_MINUTE = 60 // INTERVAL_S
+JUMP_KIB = 8192
 # By measure, the growth that still counts as level: a fraction, plus an amount.
 ALLOWED = {
     "memory KiB": (0.1, 2048),
@@ -37,7 +38,12 @@ class Usage:
 
     def _sample_process(self, name: str, folder: Path) -> None:
         status = dict(re.findall(r"(\w+):\s+(\d+)", (folder / "status").read_text()))
-        self._samples[name, "memory KiB"].append(int(status["RssAnon"]))
+        memory = self._samples[name, "memory KiB"]
+        memory.append(int(status["RssAnon"]))
+        if len(memory) > 1 and memory[-1] - memory[-2] > JUMP_KIB:
+            # The pool of buffers for direct I/O shows as AnonHugePages.
+            print(f"{name} has jumped from {memory[-2]} KiB:")
+            print((folder / "smaps_rollup").read_text(), flush=True)
         self._samples[name, "descriptors"].append(len(list((folder / "fd").iterdir())))
         self._samples[name, "threads"].append(int(status["Threads"]))
 
