@@ -270,6 +270,25 @@ TEST(Mending, OfACompactedLogGoesOnAfterACrashAtAnyStep) {
 }
 
 // As soon as the recovery point is past it.
+TEST(Mending, ACompactedSegmentThatIsCutShortIsRepaired) {
+  LogOptions options = Pair::Options();
+  options.compacted = true;
+  for (const bool has_earlier_damage : {false, true}) {
+    for (const size_t size : {300, 500, 700}) {
+      SCOPED_TRACE(testing::Message() << size << " " << has_earlier_damage);
+      Pair t(options);
+      std::string* file = t.File(t.Bases()[1]);
+      file->resize(size);
+      if (has_earlier_damage) (*file)[70] ^= 4;
+      t.Look();
+      ASSERT_TRUE(t.Diagnose());
+      EXPECT_LE(t.log->damages().size(), has_earlier_damage ? 2U : 1U);
+      ASSERT_GE(t.Heal(1), 1);
+      t.ExpectWhole();
+    }
+  }
+}
+
 TEST(Mending, WhatIsStillWrittenIsScrubbedToo) {
   LogOptions options = Pair::Options();
   options.roll.bytes = 1 << 20;

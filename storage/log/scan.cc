@@ -40,7 +40,7 @@ host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t fr
       chunk = Bytes();
       auto read = co_await ReadFile(file, position, length);
       if (!read) co_return std::unexpected(read.error().While("reading " + path));
-      if (read->size() < length) {
+      if (read->size() < need) {
         co_return ScanEnd{position, "the file ends at position " +
                                         std::to_string(position + read->size()) + ", not at " +
                                         std::to_string(end)};

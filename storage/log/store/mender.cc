@@ -45,10 +45,12 @@ host::Task<Result<void>> CopyTo(FilePointer target, uint64_t* end, FilePointer s
                                 uint64_t from, uint64_t to) {
   constexpr uint64_t kPieceBytes = 1 << 20;
   while (from < to) {
-    auto piece = co_await ReadFile(source, from, std::min(kPieceBytes, to - from));
+    const uint64_t length = std::min(kPieceBytes, to - from);
+    auto piece = co_await ReadFile(source, from, length);
     if (!piece) co_return std::unexpected(piece.error());
+    // The lost end of a file is a damaged range of its own. Zeros keep its place until its repair.
+    if (piece->empty()) *piece = Bytes::FromString(std::string(length, '\0'));
     const uint64_t size = piece->size();
-    if (size == 0) co_return weir::Fail(Error::Kind::kCorrupt, "the file ends too early");
     auto wrote = co_await WriteFile(target, *end, Pieces(1, std::move(*piece)),
                                     host::WriteHint::kBackground);
     if (!wrote) co_return wrote;
