@@ -66,6 +66,7 @@ def _promises_of(preview: Any, run: Deployment) -> dict[Partition, tuple[int, in
             _warns(preview, f"Topic {topic['topic']} is not in the bucket"),
         )
         for topic in preview["topics"]
+        if topic["topic"] in run.workload.partitions
         for each in topic["partitions"]
     }
 
