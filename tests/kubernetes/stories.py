@@ -42,12 +42,16 @@ def console(space: Namespace) -> None:
     check_console(space)
 
 
+def expect_next_images(space: Namespace) -> None:
+    images = space.of_pods("spec.containers[0].image")
+    assert images == {"localhost/weir-controller:next", "localhost/weir-storage:next"}, images
+
+
 def change_image(space: Namespace) -> None:
     cluster = space.weir("cluster info")["cluster_id"]
     space.tag = "next"
     space.follow("Upgrade")
-    images = space.of_pods("spec.containers[0].image")
-    assert images == {"localhost/weir-controller:next", "localhost/weir-storage:next"}, images
+    expect_next_images(space)
     assert space.weir("cluster info")["cluster_id"] == cluster
 
 
@@ -92,6 +96,10 @@ def released(space: Namespace) -> None:
         space.run("kubectl apply -k my-weir --dry-run=server")
     with space.phase("apply this version over it"):
         change_image(space)
+    with space.phase("raise the feature levels"):
+        space.weir("cluster upgrade --yes")
+        for each in space.weir("feature list"):
+            assert each["level"] == each["max_level"], each
     space.compare()
 
 
@@ -154,6 +162,7 @@ def helm(space: Namespace) -> None:
         assert space.of_nodes("duty") == dict.fromkeys(range(3), "serving")
     with space.phase("change the image"):
         space.run(f"{upgrade} --set image.tag=next --wait")
+        expect_next_images(space)
     space.compare()
     space.follow("Uninstall", CHART)
     space.comes_to_say("k get pods -l statefulset.kubernetes.io/pod-name", r"\A\Z")
