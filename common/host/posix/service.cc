@@ -3,7 +3,6 @@
 #include "common/host/posix/direct_io/io_buffer.h"
 
 #include <glog/logging.h>
-#include <malloc.h>
 #include <sched.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -73,18 +72,6 @@ Result<void> CheckApart(const std::vector<std::string>& folders) {
   return {};
 }
 
-// Each thread allocates from its own arena, which glibc shrinks whenever a few request buffers are
-// free at its top. The next requests would then pay for faulting in and zeroing those pages again.
-void KeepFreedMemoryInArenas(size_t thread_bytes) {
-  // The highest that glibc accepts. It stops adjusting this itself once the others are set.
-  constexpr int kMmapThresholdBytes = 32 << 20;
-  const auto kept = static_cast<int>(thread_bytes);
-  // A larger buffer would stay resident in the middle of an arena, beyond what the plan counts.
-  mallopt(M_MMAP_THRESHOLD, std::clamp(kept, 2 << 20, kMmapThresholdBytes));
-  mallopt(M_TOP_PAD, kept);
-  mallopt(M_TRIM_THRESHOLD, kept);
-}
-
 // The soft limit is for programs that cannot deal with more than a thousand; the hard one is the
 // machine's word.
 size_t RaiseFilesMax() {
@@ -107,7 +94,7 @@ Service::Service(Config config, std::vector<Result<FolderLock>> locks, const std
   LOG_IF(WARNING, std::getenv("TEST_WEIR_CLOCK_BEHIND_S") != nullptr)
       << "TEST_WEIR_CLOCK_BEHIND_S sets this process's clock back; unset it outside tests";
   if (config_.freed_memory_bytes > 0) {
-    KeepFreedMemoryInArenas(config_.freed_memory_bytes / config_.threads);
+    trimmer_.emplace(config_.freed_memory_bytes / config_.threads);
   }
   if (config_.io_buffer_bytes > 0) LimitIoBufferPool(config_.io_buffer_bytes);
   const Ports ports = config_.threads > 1 ? Ports::kShared : Ports::kOwn;

@@ -13,9 +13,11 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "common/host/posix/memory/heap_trimmer.h"
 #include "common/host/posix/process.h"
 #include "common/host/posix/stalls/stall_watchdog.h"
 
@@ -103,6 +105,7 @@ class Service {
   const size_t files_max_;
   StopSignals signals_;
   StallWatchdog watchdog_;
+  std::optional<HeapTrimmer> trimmer_;
   std::vector<Result<FolderLock>> locks_;
   // By the number of the device.
   std::map<uint64_t, std::shared_ptr<DiskGate>> gates_;

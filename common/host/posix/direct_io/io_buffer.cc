@@ -27,7 +27,7 @@ class BufferPool {
     used_bytes_ += size;
     const auto found = idle_.lower_bound(size);
     if (found != idle_.end() && found->first == size) return Remove(found);
-    while (used_bytes_ + idle_bytes_ > bytes_max_) std::free(Remove(idle_.begin()));
+    while (used_bytes_ + idle_bytes_ > bytes_max_) FreeSmallest();
     char* buffer = AllocateAligned(size, kHugePageBytes);
     // Where huge pages are disabled, small ones work too.
     madvise(buffer, size, MADV_HUGEPAGE);
@@ -45,6 +45,10 @@ class BufferPool {
     const std::lock_guard lock(mutex_);
     bytes_max_ = bytes;
   }
+  void FreeIdle() {
+    const std::lock_guard lock(mutex_);
+    while (!idle_.empty()) FreeSmallest();
+  }
 
  private:
   using BySize = std::multimap<size_t, char*>;
@@ -52,6 +56,13 @@ class BufferPool {
   char* Remove(BySize::iterator buffer) {
     idle_bytes_ -= buffer->first;
     return idle_.extract(buffer).mapped();
+  }
+
+  void FreeSmallest() {
+    const auto [size, buffer] = *idle_.begin();
+    // Otherwise the next small allocation there would make a whole huge page resident.
+    madvise(buffer, size, MADV_NOHUGEPAGE);
+    std::free(Remove(idle_.begin()));
   }
 
   std::mutex mutex_;
@@ -70,6 +81,8 @@ BufferPool* ProcessPool() {
 }  // namespace
 
 void LimitIoBufferPool(size_t bytes) { ProcessPool()->Limit(bytes); }
+
+void FreeIdleIoBuffers() { ProcessPool()->FreeIdle(); }
 
 std::shared_ptr<char> AcquireIoBuffer(size_t size, size_t alignment) {
   BufferPool* const pool = ProcessPool();

@@ -16,6 +16,7 @@ inline constexpr size_t kPoolBytesMax = 32 << 20;
 
 // Lowers that bound, for a process with little memory.
 void LimitIoBufferPool(size_t bytes);
+void FreeIdleIoBuffers();
 
 // At least `size` bytes, at a multiple of `alignment`, with any content.
 std::shared_ptr<char> AcquireIoBuffer(size_t size, size_t alignment);
