@@ -108,6 +108,22 @@ TEST(Mending, AnyFlippedBitIsFoundAndMended) {
   }
 }
 
+TEST(Mending, NoReadSizeServesABatchAtARaisedOffset) {
+  for (size_t max_bytes = 1; max_bytes < 1400; max_bytes += 13) {
+    LogFixture t({.index_interval_bytes = 100});
+    t.Open();
+    for (size_t size : {1U, 1000U, 1U, 1U, 1U})
+      ASSERT_TRUE(t.Append(BatchOf(std::string(size, '.'))));
+    t.world.RunAll();
+    t.Close();
+    t.Open();
+    std::string& file = *t.world.Find(std::string(kFolder) + "/00000000000000000000.log");
+    file[BatchOf(".").size() + 7] ^= 2;
+    ASSERT_FALSE(t.Read(1, 5, max_bytes)) << max_bytes;
+    EXPECT_EQ(t.log->damages().size(), 1U);
+  }
+}
+
 TEST(Mending, TakesNoMoreThanWhatIsDamaged) {
   Pair t;
   const int64_t base = t.Bases()[1];

@@ -38,8 +38,8 @@ Answer<records::BatchHeader> InOrder(std::string_view bytes, const BatchOrder& o
   return header;
 }
 
-Answer<Found> FindBatches(std::string_view bytes, Offset from, Offset limit, size_t max_bytes,
-                          BatchOrder& order) {
+Answer<Found> FindBatches(std::string_view bytes, bool is_file_end, Offset from, Offset limit,
+                          size_t max_bytes, BatchOrder& order) {
   Found found;
   while (found.skip + records::kHeaderBytes <= bytes.size()) {
     auto header = InOrder(bytes.substr(found.skip), order);
@@ -60,6 +60,10 @@ Answer<Found> FindBatches(std::string_view bytes, Offset from, Offset limit, siz
     if (header->base_offset >= limit) found.is_beyond = found.take == 0;
     if (header->base_offset >= limit || at + header->size() > bytes.size()) break;
     if (found.take > 0 && taken > max_bytes) break;
+    // Only the next header tells a gap from a corrupt offset.
+    found.need = header->size() + records::kHeaderBytes;
+    if (header->base_offset > order.least() && !is_file_end && at + found.need > bytes.size())
+      break;
     // What is damaged is not served, and what comes before it is.
     auto whole = records::ParseBatch(bytes.substr(at));
     if (!whole && !PLANTED_BUG("log: a damaged batch is served")) {
@@ -184,7 +188,8 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
     want = static_cast<size_t>(std::min<uint64_t>(want, end - position));
     auto bytes = co_await ReadFile(*file, position, want);
     if (!bytes) co_return std::unexpected(bytes.error().While("reading " + path));
-    auto found = FindBatches(bytes->view(), from, limit, size.max_bytes, order);
+    const bool is_file_end = position + want == end || bytes->size() < want;
+    auto found = FindBatches(bytes->view(), is_file_end, from, limit, size.max_bytes, order);
     if (!found) {
       damage = found.error().message;
       break;
@@ -206,7 +211,7 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
     if (found->is_beyond) co_return Bytes();
     if (found->skip == 0 && found->need <= bytes->size()) break;
     if (bytes->size() < want || position + found->need > end) break;
-    want = std::max(want, found->need);
+    want = std::max(want, found->need + records::kHeaderBytes);
   }
   if (position == end) co_return Bytes();
   // A replacement that is under way may have put another file under the same name.
