@@ -7,6 +7,7 @@
 
 #include "common/records/marker.h"
 #include "storage/log/log_fixture.h"
+#include "storage/log/offset_gaps.h"
 
 namespace weir::log {
 namespace {
@@ -142,6 +143,15 @@ TEST(Prepend, HappensWhollyOrNotAtAllAcrossACrash) {
       if (HasFailure()) return;
     }
   }
+}
+
+TEST(Prepend, RemembersAGapAtTheEndOfThePrefix) {
+  ShortenedLog shortened(20, true, 300, 0);
+  shortened.Put(shortened.log->PrefixPath(), StampedBatches(15, 18));
+  ASSERT_TRUE(shortened.Wait<Result<void>>(
+      [&](auto done) { shortened.log->Prepend({Offset(15), Offset(20)}, std::move(done)); }));
+  EXPECT_NE(shortened.world.Find(std::string(kFolder) + "/" + std::string(kOffsetGapsName)),
+            nullptr);
 }
 
 TEST(Prepend, RefusesRecordsThatDoNotEndAtTheStart) {

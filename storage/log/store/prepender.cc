@@ -187,6 +187,7 @@ host::Task<Result<void>> Prepender::Fold(Front& front) {
   if (!front.segment) co_return Result<void>();
   SegmentFold& fold = front.segment->file.fold;
   fold.Finish(*front.segment->indexes);
+  front.has_gaps |= fold.end < front.join;
   fold.end = std::max(front.join, front.replaced ? front.replaced->end() : front.join);
   front.segment->created = front.segment->file.written_at = log_.host.clock.WallNow();
   SetChecksums(*front.segment->indexes, &front.segment->file);
