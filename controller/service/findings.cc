@@ -392,8 +392,8 @@ Findings Examine(const HealthFacts& facts, const std::vector<FindProblems>& of_f
   Findings found;
   for (auto* find :
        {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks, FindPartitions,
-        FindMisplacedLeaders, FindSlowHandovers, FindStuckStableOffsets, FindFeatures,
-        FindMissingTopics, FindSecurityProblems}) {
+        FindMisplacedLeaders, FindSlowHandovers, FindDamagedReplicas, FindFailedCompactions,
+        FindStuckStableOffsets, FindFeatures, FindMissingTopics, FindSecurityProblems}) {
     find(facts, found);
   }
   for (const FindProblems find : of_features) find(facts, found);

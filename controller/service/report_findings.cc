@@ -22,6 +22,21 @@ using node::v1::HealthReport;
 constexpr size_t kMissingTopicsMax = 20;
 constexpr size_t kOutdatedClientsMax = 20;
 constexpr size_t kClientsNamedMax = 3;
+constexpr size_t kErrorBytesMax = 300;
+
+// Nothing where the node that reported it no longer has a replica of the partition.
+template <class Entry>
+std::optional<decide::PartitionName> HostedPartition(const metadata::Image& image,
+                                                     const HealthReport& report,
+                                                     const Entry& entry) {
+  const auto topic = TopicId::FromBytes(entry.topic_id());
+  if (!topic) return std::nullopt;
+  const PartitionIndex index(entry.partition());
+  const metadata::Partition* partition = image.partitions.Find({*topic, index});
+  if (partition == nullptr || partition->ReplicaOn(NodeId(report.node_id())) == nullptr)
+    return std::nullopt;
+  return decide::PartitionName{image.topics.Find(*topic)->name, index};
+}
 
 void AddHanging(const decide::PartitionName& partition,
                 const HealthReport::HangingTransaction& hanging, Findings& findings) {
@@ -121,6 +136,37 @@ void FindSlowHandovers(const HealthFacts& facts, Findings& findings) {
                  "transfer-leader";
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "handover_slow", ResourceName(*partition),
                  message);
+    }
+  }
+}
+
+void FindDamagedReplicas(const HealthFacts& facts, Findings& findings) {
+  for (const HealthReport& report : facts.reports) {
+    for (const auto& damaged : report.damaged_replicas()) {
+      const auto partition = HostedPartition(facts.image, report, damaged);
+      if (!partition) continue;
+      std::ostringstream message;
+      message << "node " << report.node_id() << " cannot read " << *partition << " from offset "
+              << damaged.start_offset() << " to before " << damaged.end_offset()
+              << ", because its copy is corrupt. It repairs that from an intact replica, so start "
+                 "any node that may have one. The node's log names the file";
+      AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "damaged_replica", ResourceName(*partition),
+                 message);
+    }
+  }
+}
+
+void FindFailedCompactions(const HealthFacts& facts, Findings& findings) {
+  for (const HealthReport& report : facts.reports) {
+    for (const auto& failed : report.failed_compactions()) {
+      const auto partition = HostedPartition(facts.image, report, failed);
+      if (!partition) continue;
+      std::ostringstream message;
+      message << "node " << report.node_id() << " cannot compact " << *partition
+              << ", which grows until a retry succeeds: "
+              << Legible(failed.error(), kErrorBytesMax);
+      AddFinding(findings, Finding::SEVERITY_WARNING, "compaction_failing",
+                 ResourceName(*partition), message);
     }
   }
 }

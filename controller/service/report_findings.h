@@ -11,6 +11,10 @@ namespace weir::service {
 void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings);
 // "handover_slow".
 void FindSlowHandovers(const HealthFacts& facts, Findings& findings);
+// "damaged_replica".
+void FindDamagedReplicas(const HealthFacts& facts, Findings& findings);
+// "compaction_failing".
+void FindFailedCompactions(const HealthFacts& facts, Findings& findings);
 // "missing_topic".
 void FindMissingTopics(const HealthFacts& facts, Findings& findings);
 // "outdated_client".

@@ -50,6 +50,18 @@ void Healer::Heal(const PartitionId& id) {
   ServeNext();
 }
 
+std::map<PartitionId, log::Damage> Healer::Unrepaired(size_t count_max) const {
+  std::map<PartitionId, log::Damage> unrepaired;
+  for (const auto& [id, ward] : wards_) {
+    if (unrepaired.size() == count_max) break;
+    const Partition* partition = find_(id);
+    if (partition == nullptr || !partition->is_open()) continue;
+    const std::vector<log::Damage>& damages = partition->log()->damages();
+    if (!damages.empty()) unrepaired.emplace(id, damages.front());
+  }
+  return unrepaired;
+}
+
 void Healer::ServeNext() {
   if (present_) return;
   auto next =

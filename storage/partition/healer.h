@@ -36,6 +36,8 @@ class Healer {
 
   // Of which something is, as far as is known.
   size_t ailing() const { return wards_.size(); }
+  // The first damaged range of each, for at most `count_max` of them.
+  std::map<PartitionId, log::Damage> Unrepaired(size_t count_max) const;
   // Bytes that were mended since the start.
   uint64_t mended_bytes() const { return mended_bytes_; }
 

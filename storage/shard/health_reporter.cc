@@ -8,6 +8,7 @@
 
 #include "common/edge/methods.h"
 #include "storage/partition/proto_ids.h"
+#include "storage/shard/failed_compactions.h"
 
 namespace weir::storage {
 namespace {
@@ -37,6 +38,15 @@ void AddStableOffsets(const coordinator::StableOffsetMonitor& monitor, HealthRep
     HealthReport::StuckPartition* out = report.add_stuck_partitions();
     partition::PutId(id, out);
     out->set_last_stable_offset(offset.value());
+  }
+}
+
+void AddDamagedReplicas(const partition::Healer& healer, HealthReport& report) {
+  for (const auto& [id, damage] : healer.Unrepaired(kPartitionsMax)) {
+    HealthReport::DamagedReplica* out = report.add_damaged_replicas();
+    partition::PutId(id, out);
+    out->set_start_offset(damage.from.value());
+    out->set_end_offset(damage.to.value());
   }
 }
 
@@ -86,6 +96,10 @@ HealthReport HealthReporter::Collect() {
     if (record == nullptr || record->leader != sources_.node) continue;
     partition::PutId(id, report.add_slow_handovers());
     if (std::cmp_equal(report.slow_handovers_size(), kPartitionsMax)) break;
+  }
+  AddDamagedReplicas(sources_.healer, report);
+  for (const auto& directory : sources_.directories.all()) {
+    AddFailedCompactions(directory->cleaner().failures(), report);
   }
   sources_.features.Review(report);
   while (report.mirrors_size() > kMirrorReportsMax) report.mutable_mirrors()->RemoveLast();

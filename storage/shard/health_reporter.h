@@ -17,7 +17,9 @@
 #include "storage/coordinator/stable_offset_monitor.h"
 #include "storage/kafka/connection/clients.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
+#include "storage/partition/healer.h"
 #include "storage/shard/feature_list.h"
+#include "storage/shard/shard_directories.h"
 
 namespace weir::storage {
 
@@ -29,6 +31,8 @@ class HealthReporter {
     size_t shard;
     const broker::Catalog& catalog;
     const broker::Partitions& partitions;
+    const partition::Healer& healer;
+    const ShardDirectories& directories;
     const coordinator::StableOffsetMonitor& stable_offsets;
     kafka::MissingTopics& missing_topics;
     const FeatureList& features;

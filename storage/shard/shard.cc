@@ -124,7 +124,8 @@ void Shard::MakeFeatureList() {
   health_reporter_ = std::make_unique<HealthReporter>(
       host_,
       HealthReporter::Sources{node_.node_id(), node_.shard(), catalog_, *partitions(),
-                              *stable_offsets_, missing_topics_, *features_, clients_},
+                              replicas_->healer(), directories_, *stable_offsets_, missing_topics_,
+                              *features_, clients_},
       node_.AsNode());
 }
 

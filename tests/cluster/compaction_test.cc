@@ -81,6 +81,19 @@ class Compaction : public testing::TestWithParam<uint64_t> {
     return cluster_.node(node)->Find(first)->log()->damages();
   }
 
+  std::string Findings() {
+    std::optional<std::string> lines;
+    cluster_.admin().Call<admin::v1::GetHealthResponse>(
+        "Cluster/GetHealth", admin::v1::GetHealthRequest(), [&](const auto& health) {
+          lines.emplace();
+          for (const auto& each : health.value().findings()) {
+            *lines += each.reason() + " " + each.subject() + "\n";
+          }
+        });
+    EXPECT_TRUE(world().RunUntil([&] { return lines.has_value(); }, seconds(30)));
+    return lines.value();
+  }
+
   // The records that are left, and what they say in the end.
   size_t Read(std::map<std::string, std::string>* state, size_t* tombstones = nullptr) {
     size_t records = 0;
@@ -202,6 +215,29 @@ TEST_P(Compaction, IsNoHindranceToMending) {
   Read(&state);
   EXPECT_EQ(state, last_);
   for (const std::string& words : checker::CompareReplicas(cluster_)) ADD_FAILURE() << words;
+}
+
+TEST_P(Compaction, IsReportedWithTheDamageThatStopsItUntilTheRecordsAreDeleted) {
+  topic_ = "alone";
+  ASSERT_TRUE(cluster_.CreateTopic(topic_, 1, 1,
+                                   {{"cleanup.policy", "compact,delete"},
+                                    {"retention.ms", "60000"},
+                                    {"internal.segment.bytes", "4096"}}));
+  for (int i = 0; i < 5; ++i) ASSERT_NO_FATAL_FAILURE(Write(40));
+  EXPECT_EQ(Findings(), "");
+  for (const std::string& name : cluster_.node_names()) {
+    sim::SimDisk& disk = world().process(name).disk();
+    for (const std::string& file : disk.Files()) {
+      if (file.ends_with("/00000000000000000000.log") && disk.Contents(file).size() > 100)
+        disk.CorruptByte(file, 100);
+    }
+  }
+  world().RunFor(seconds(40));
+  EXPECT_EQ(
+      Findings(),
+      "damaged_replica topics/alone/partitions/0\ncompaction_failing topics/alone/partitions/0\n");
+  world().RunFor(seconds(400));
+  EXPECT_EQ(Findings(), "");
 }
 
 TEST_P(Compaction, LeavesALogThatANewReplicaCopiesAfterThePolicyBecameDelete) {

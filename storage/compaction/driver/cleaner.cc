@@ -90,7 +90,10 @@ void Cleaner::Loaded(Result<Bytes> read) {
 
 void Cleaner::Enter(const PartitionId& id, CleanableLog* log, const CompactionConfig& config) {
   Entered& entered = logs_[id];
-  if (entered.log != log) entered = Entered{.log = log};
+  if (entered.log != log) {
+    entered = Entered{.log = log};
+    failures_.erase(id);
+  }
   entered.config = config;
   Load();
   Look();
@@ -99,6 +102,7 @@ void Cleaner::Enter(const PartitionId& id, CleanableLog* log, const CompactionCo
 void Cleaner::Leave(const PartitionId& id) {
   StopRun(id);
   logs_.erase(id);
+  failures_.erase(id);
 }
 
 void Cleaner::Cut(const PartitionId& id, Offset end) {
@@ -121,8 +125,8 @@ void Cleaner::Forget(const PartitionId& id) {
 }
 
 std::optional<Error> Cleaner::WhyNotClean(const PartitionId& id) const {
-  auto entered = logs_.find(id);
-  return entered == logs_.end() ? std::nullopt : entered->second.failure;
+  auto failure = failures_.find(id);
+  return failure == failures_.end() ? std::nullopt : std::optional(failure->second);
 }
 
 std::optional<Offset> Cleaner::CleanEnd(const PartitionId& id) const {
@@ -151,7 +155,11 @@ void Cleaner::LookAtSome() {
   for (int i = 0; i < kLookedAtPerTurn && at != logs_.end(); ++i, ++at) {
     looked_at_ = at->first;
     auto candidate = CandidateOf(at->first, at->second);
-    if (!candidate) continue;
+    if (!candidate) {
+      // No run will follow that could clear the failure, as when retention has deleted the records.
+      if (host_.clock.Now() >= at->second.not_before) failures_.erase(at->first);
+      continue;
+    }
     const Candidate both[] = {picked_.value_or(*candidate), *candidate};
     picked_ = *PickNext(both);
   }
@@ -207,7 +215,7 @@ void Cleaner::Begin(const Candidate& candidate, sharding::TurnQueue::Turn turn) 
 void Cleaner::Ended(const PartitionId& id, const Result<RunReport>& report) {
   Entered& entered = logs_.at(id);
   if (!report) return Failed(id, entered, report.error());
-  entered.failure.reset();
+  failures_.erase(id);
   entered.backoff = {};
   ++totals_.runs;
   totals_.bytes_before += report->bytes_before;
@@ -239,9 +247,9 @@ void Cleaner::Failed(const PartitionId& id, Entered& entered, const Error& error
   entered.backoff =
       is_full ? least : std::clamp(entered.backoff * 2, least, std::max(least, kBackoffMax));
   entered.not_before = host_.clock.Now() + entered.backoff;
-  const bool is_told = entered.failure && entered.failure->message == error.message;
-  entered.failure = error;
-  if (is_told) return;
+  const std::optional<Error> previous = WhyNotClean(id);
+  failures_.insert_or_assign(id, error);
+  if (previous && previous->message == error.message) return;
   LOG(ERROR) << "cannot clean " << id << ", which grows until that has changed: " << error;
 }
 

@@ -81,6 +81,7 @@ class Cleaner {
   const Totals& totals() const { return totals_; }
   // Why the log could not be cleaned when that was tried last; nothing where it could.
   std::optional<Error> WhyNotClean(const PartitionId& id) const;
+  const std::map<PartitionId, Error>& failures() const { return failures_; }
   std::optional<Offset> CleanEnd(const PartitionId& id) const;
   // What it runs over now.
   std::optional<PartitionId> running() const;
@@ -89,8 +90,6 @@ class Cleaner {
   struct Entered {
     CleanableLog* log = nullptr;
     CompactionConfig config;
-    // Of the last run.
-    std::optional<Error> failure;
     // Not tried before; after the next failure, for longer.
     Instant not_before{};
     Duration backoff{};
@@ -124,6 +123,7 @@ class Cleaner {
   // Null on a node with one shard.
   CleanerTurns turns_;
   std::map<PartitionId, Entered> logs_;
+  std::map<PartitionId, Error> failures_;
   // Of this shard's logs only.
   CleanEnds clean_ends_;
   bool is_loading_ = false;

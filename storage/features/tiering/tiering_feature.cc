@@ -15,6 +15,7 @@
 #include "storage/features/tiering/shard_tier.h"
 #include "storage/features/tiering/status/shard_monitor.h"
 #include "storage/features/tiering/status/tier_series.h"
+#include "storage/shard/failed_compactions.h"
 
 namespace weir::tier {
 namespace {
@@ -104,6 +105,7 @@ access::RuleTable TieringFeature::AccessRules() const { return tier::AccessRules
 
 void TieringFeature::ReportHealth(node::v1::HealthReport& report) {
   if (!state_->monitor) return;
+  storage::AddFailedCompactions(state_->status.compaction_failures, report);
   if (auto problems = state_->monitor->FindProblems())
     *report.mutable_tiering() = *std::move(problems);
 }

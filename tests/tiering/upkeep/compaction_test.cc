@@ -34,6 +34,7 @@ class RemoteCompactionTest : public BucketTest, private RemoteLogWriter {
                                .image = [this]() -> const metadata::Image& { return image_; },
                                .find = [this](const PartitionId&) { return led_; },
                                .writer = *this,
+                               .failures = failures_,
                                .map_bytes = map_bytes,
                                .bytes_per_second = bytes_per_second,
                                .pause = kPause});
@@ -81,6 +82,7 @@ class RemoteCompactionTest : public BucketTest, private RemoteLogWriter {
   std::optional<RemoteCompactor::Led> led_ = RemoteCompactor::Led();
   std::function<void()> after_commit_ = [] {};
   int rewrites_open_ = 0;
+  std::map<PartitionId, Error> failures_;
   std::optional<RemoteCompactor> compactor_;
 
  private:
@@ -367,6 +369,24 @@ TEST_F(RemoteCompactionTest, NoCommitChangesTheTableDespiteFaultsAndMoreKeysThan
   world_.RunFor(std::chrono::minutes(2));
   EXPECT_EQ(log_.remote().clean_end, log_.remote().end);
   EXPECT_EQ(Records().size(), table.size());
+}
+
+TEST_F(RemoteCompactionTest, ListsAFailureWhileItLeadsAndUntilARunSucceeds) {
+  log_.Append({{"k", "1"}, {"k", "2"}});
+  const auto lost = std::exchange(bucket_.objects(), {});
+  Start();
+  Settle();
+  EXPECT_EQ(failures_.size(), 1U);
+  led_.reset();
+  Settle();
+  EXPECT_TRUE(failures_.empty());
+  led_.emplace();
+  Settle();
+  EXPECT_EQ(failures_.size(), 1U);
+  bucket_.objects() = lost;
+  Settle();
+  EXPECT_TRUE(failures_.empty());
+  EXPECT_EQ(Records().size(), 1U);
 }
 
 }  // namespace

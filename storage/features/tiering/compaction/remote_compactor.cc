@@ -54,6 +54,7 @@ void RemoteCompactor::Search() {
     return turns_->Request(parts_.host.strand, std::move(begin));
   }
   searched_.reset();
+  std::erase_if(parts_.failures, [this](const auto& entry) { return !WillRetry(entry.first); });
   std::erase_if(postponed_, [this](const auto& entry) { return !parts_.find(entry.first); });
   timer_.Set(parts_.host.clock.Now() + Pause());
 }
@@ -72,6 +73,13 @@ bool RemoteCompactor::MayBeDue(const PartitionId& id, const metadata::RemoteLog&
   if (EstimateCleanable(remote, *root, led->config, now).is_due(led->config)) return true;
   return root->tombstone_deadline && root->tombstone_deadline <= now &&
          TombstoneLimit(remote, led->clean_everywhere) >= postponement.awaited_limit;
+}
+
+bool RemoteCompactor::WillRetry(const PartitionId& id) const {
+  const metadata::RemoteLog* remote = parts_.image().remote_logs.Find(id);
+  const auto found = postponed_.find(id);
+  if (remote == nullptr || found == postponed_.end() || !parts_.find(id)) return false;
+  return parts_.host.clock.Now() < found->second.not_before || MayBeDue(id, *remote);
 }
 
 void RemoteCompactor::Begin(const PartitionId& id, sharding::TurnQueue::Turn turn) {
@@ -105,6 +113,7 @@ void RemoteCompactor::Ended(const Result<CompactionReport>& report) {
   const PartitionId id = running_->id;
   running_.reset();
   ContinueSearch();
+  if (report) parts_.failures.erase(id);
   if (report && report->has_run) {
     postponed_.erase(id);
     VLOG(1) << "compacted the objects of " << id << " up to offset " << report->clean_end << ": "
@@ -119,6 +128,7 @@ void RemoteCompactor::Ended(const Result<CompactionReport>& report) {
     Postpone(id, Pause() * kPausesBeforeRetry);
   } else {
     LOG(ERROR) << "cannot compact the objects of " << id << ": " << report.error();
+    parts_.failures.insert_or_assign(id, report.error().While("compacting in the bucket"));
     Postpone(id, Pause() * kPausesAfterDamage);
   }
 }

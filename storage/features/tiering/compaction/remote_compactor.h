@@ -40,6 +40,8 @@ class RemoteCompactor {
     // Nothing for any other partition, and while the cluster may not write to the bucket.
     std::function<std::optional<Led>(const PartitionId&)> find;
     RemoteLogWriter& writer;
+    // It lists there the partitions that it cannot compact although the bucket works.
+    std::map<PartitionId, Error>& failures;
     size_t map_bytes = 0;
     // It merges objects up to this size.
     int64_t object_bytes = kObjectBytesMax;
@@ -76,6 +78,7 @@ class RemoteCompactor {
 
   void Search();
   bool MayBeDue(const PartitionId& id, const metadata::RemoteLog& remote) const;
+  bool WillRetry(const PartitionId& id) const;
   void Begin(const PartitionId& id, sharding::TurnQueue::Turn turn);
   void Ended(const Result<CompactionReport>& report);
   void Postpone(const PartitionId& id, Duration longest);

@@ -118,6 +118,7 @@ struct Status {
 
   std::map<PartitionId, UploadStatus> uploads;
   std::map<PartitionId, DownloadStatus> downloads;
+  std::map<PartitionId, Error> compaction_failures;
   std::map<TopicId, ReadCounts> reads;
   int64_t cache_bytes = 0;
   int64_t upload_memory_bytes = 0;
