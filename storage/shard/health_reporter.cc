@@ -72,6 +72,11 @@ HealthReporter::HealthReporter(host::Host host, Sources sources, AskControllers 
   TickLater();
 }
 
+void HealthReporter::SessionRenewed() {
+  repeat_at_ = host_.clock.Now();
+  timer_.Set(repeat_at_);
+}
+
 void HealthReporter::TickLater() { timer_.Set(host_.clock.Now() + kTickInterval); }
 
 void HealthReporter::Tick() {
@@ -83,9 +88,12 @@ void HealthReporter::Tick() {
   repeat_at_ = now + kRepeatInterval;
   report.set_node_id(sources_.node.value());
   report.set_shard(static_cast<uint32_t>(sources_.shard));
-  // A failure needs no handling: a lost report is repeated, and one that is not withdrawn expires.
+  // A lost withdrawal is not repeated, because the report expires.
   ask_(node::v1::HealthReports::kReport, Join(edge::Encode(report)),
-       lifetime_.Bind([this](const host::CallStatus&, const Pieces&) { TickLater(); }));
+       lifetime_.Bind([this](const host::CallStatus& status, const Pieces&) {
+         if (!status.ok()) repeat_at_ = host_.clock.Now();
+         TickLater();
+       }));
 }
 
 HealthReport HealthReporter::Collect() {

@@ -44,7 +44,7 @@ class HealthReporter {
   HealthReporter(host::Host host, Sources sources, AskControllers ask);
 
   // The controller may be another one, which has no report yet.
-  void SessionRenewed() { repeat_at_ = host_.clock.Now(); }
+  void SessionRenewed();
   using DescriptorShortage = node::v1::HealthReport::DescriptorShortage;
   void SetDescriptorShortage(std::optional<DescriptorShortage> shortage) {
     descriptor_shortage_ = std::move(shortage);

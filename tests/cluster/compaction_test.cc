@@ -236,6 +236,11 @@ TEST_P(Compaction, IsReportedWithTheDamageThatStopsItUntilTheRecordsAreDeleted) 
   EXPECT_EQ(
       Findings(),
       "damaged_replica topics/alone/partitions/0\ncompaction_failing topics/alone/partitions/0\n");
+  for (const std::string& name : cluster_.controller_names()) cluster_.Kill(name);
+  for (const std::string& name : cluster_.controller_names()) cluster_.Restart(name);
+  while (Findings().contains("node")) world().RunFor(std::chrono::milliseconds(10));
+  world().RunFor(std::chrono::milliseconds(50));
+  EXPECT_TRUE(Findings().contains("damaged_replica"));
   world().RunFor(seconds(400));
   EXPECT_EQ(Findings(), "");
 }
