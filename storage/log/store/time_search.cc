@@ -6,14 +6,15 @@
 
 #include "common/host/sleep.h"
 #include "storage/log/batch_time.h"
-#include "storage/log/scan.h"
+#include "storage/log/store/log_reader.h"
 
 namespace weir::log {
 namespace {
 
-using records::BatchHeader;
 using records::BatchRun;
 using Found = Answer<std::optional<TimedOffset>>;
+
+constexpr size_t kReadBytes = 128 << 10;
 
 }  // namespace
 
@@ -83,50 +84,36 @@ host::Task<Result<std::optional<TimedOffset>>> TimeSearch::FindIn(SegmentPointer
                                                                   WallTime at) {
   if (auto loaded = co_await files_.Load(segment); !loaded)
     co_return std::unexpected(loaded.error());
-  const Offset from = log_.ends.start;
-  Offset least = std::max(from, segment->base());
-  if (auto before = segment->indexes->times.LastBefore(at)) least = std::max(least, *before);
-  uint64_t position = segment->indexes->offsets.Floor(least);
-  const uint64_t end = segment->bytes();
-  auto file = co_await files_.Reader(segment);
-  if (!file) co_return std::unexpected(file.error());
-  std::string path = log_.RecordsPath(segment->base());
-  std::optional<TimedOffset> found;
-  while (position < end) {
-    std::optional<BatchHeader> candidate;
-    auto scanned = co_await Scan(*file, path, position, end, BatchRun::Check::kHeaders,
-                                 [&](const BatchHeader& header, uint64_t) -> std::string {
-                                   if (header.max_timestamp < at || header.end_offset() <= from) {
-                                     return "";
-                                   }
-                                   candidate = header;
-                                   return "a candidate";
-                                 });
-    if (!scanned) co_return std::unexpected(scanned.error());
-    if (!candidate && scanned->fault.empty()) break;
-    if (!candidate) {
-      co_return weir::Fail(Error::Kind::kCorrupt, path + " is damaged at position " +
-                                                      std::to_string(scanned->position) + ": " +
-                                                      scanned->fault);
+  // A reader of its own leaves the consumers' cursors alone.
+  LogReader reader(log_, files_);
+  Offset next = segment->indexes->times.LastBefore(at).value_or(segment->base());
+  const Offset end = std::min(segment->end(), log_.ends.written);
+  while (true) {
+    const Offset start = log_.ends.start;
+    next = std::max(next, start);
+    if (next >= end) break;
+    auto read = co_await reader.Read(next, end, {kReadBytes, LargeFirst::kWhole});
+    if (log_.ends.start != start) continue;
+    if (!read) co_return std::unexpected(read.error());
+    if (read->empty()) break;
+    BatchRun run(*std::move(read), BatchRun::Check::kHeaders);
+    while (auto batch = *run.Next()) {
+      next = batch->header.end_offset();
+      if (batch->header.max_timestamp < at) continue;
+      const auto find = [&] { return FindInBatch(batch->bytes, at, start); };
+      const bool is_packed = batch->header.compression() != records::Compression::kNone;
+      Found record = is_packed ? Found(std::nullopt) : find();
+      if (is_packed) record = co_await host::Computed(log_.host.work, find);
+      if (!record) {
+        co_return weir::Fail(Error::Kind::kCorrupt,
+                             log_.RecordsPath(segment->base()) + " is damaged at offset " +
+                                 std::to_string(batch->header.base_offset.value()) + ": " +
+                                 record.error().message);
+      }
+      if (*record) co_return *record;
     }
-    auto bytes = co_await ReadFile(*file, scanned->position, candidate->size());
-    if (!bytes) co_return std::unexpected(bytes.error().While("reading " + path));
-    const auto find = [&] { return FindInBatch(*bytes, at, from); };
-    const bool is_packed = candidate->compression() != records::Compression::kNone;
-    Found record = is_packed ? Found(std::nullopt) : find();
-    if (is_packed) record = co_await host::Computed(log_.host.work, find);
-    if (!record) {
-      co_return weir::Fail(Error::Kind::kCorrupt, path + " is damaged at position " +
-                                                      std::to_string(scanned->position) + ": " +
-                                                      record.error().message);
-    }
-    if (*record) {
-      found = **record;
-      break;
-    }
-    position = scanned->position + candidate->size();
   }
-  co_return std::move(found);
+  co_return std::optional<TimedOffset>();
 }
 
 }  // namespace weir::log
