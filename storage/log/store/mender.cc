@@ -64,10 +64,49 @@ host::Task<Result<void>> CopyTo(FilePointer target, uint64_t* end, FilePointer s
 
 host::Task<Result<std::optional<Damage>>> Mender::Diagnose() {
   auto found = co_await search_.Diagnose();
+  if (!found && found.error().kind == Error::Kind::kNotFound) {
+    if (auto made = co_await RecreateFile(); !made) co_return std::unexpected(made.error());
+    found = co_await search_.Diagnose();
+  }
+  co_await SaveDamages();
+  // The log may have changed meanwhile. If it has not, this reads nothing.
+  if (found) found = co_await search_.Diagnose();
   if (!found) co_return found;
   if (!*found) gathered_.reset();
   if (*found) **found = Lacking(**found);
   co_return found;
+}
+
+// Once it exists again, a lost file is repaired like one that was cut short.
+host::Task<Result<void>> Mender::RecreateFile() {
+  co_await log_.turns.BeforeArranging();
+  if (log_.turns.IsOver()) co_return log_.Over();
+  if (log_.damages.empty() || log_.segments.empty()) co_return Result<void>();
+  const SegmentPointer segment = log_.segments.Of(log_.damages.first().from);
+  Turns::Busy busy(log_.turns, Work::kArrange);
+  auto made =
+      co_await OpenFile(log_.host.disk, log_.RecordsPath(segment->base()), host::OpenMode::kCreate);
+  Result<void> done;
+  if (!made) done = std::unexpected(made.error());
+  if (done) done = co_await SyncFolderNames(log_.host.disk, log_.folder);
+  files_.Forget(segment);
+  busy.End();
+  recovery_point_.Start();
+  co_return done;
+}
+
+// Recovery does not look below the recovery point, so a crash would hide the damage there again.
+host::Task<void> Mender::SaveDamages() {
+  co_await log_.turns.BeforeArranging();
+  const std::optional<Checkpoint>& saved = recovery_point_.checkpoint();
+  if (log_.turns.IsOver() || !saved || saved->damages == log_.damages.all()) co_return;
+  const auto is_below = [&](const Damage& damage) { return damage.from < saved->end; };
+  if (std::ranges::none_of(log_.damages.all(), is_below)) co_return;
+  Turns::Busy busy(log_.turns, Work::kArrange);
+  // A full disk must not prevent a repair in place. The next diagnosis tries again.
+  std::ignore = co_await recovery_point_.Write(*saved, RecoveryPoint::Names::kSynced);
+  busy.End();
+  recovery_point_.Start();
 }
 
 host::Task<Result<void>> Mender::Mend(Bytes batches) {

@@ -41,6 +41,8 @@ class Mender {
     Offset next;
   };
 
+  host::Task<Result<void>> RecreateFile();
+  host::Task<void> SaveDamages();
   // Less what has come of it.
   Damage Lacking(Damage damage) const;
   // Where the batches end, if they belong to the front of what the first damage lacks.
