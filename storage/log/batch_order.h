@@ -6,6 +6,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "common/base/planted_bug.h"
 #include "storage/log/log.h"
@@ -33,8 +34,8 @@ class BatchOrder {
     std::string fault = OutOfPlace(header, base_, least_);
     if (!fault.empty()) return fault;
     const bool is_too_large =
-        header.end_offset() > end_ || (after != nullptr && header.base_offset > least_ &&
-                                       after->base_offset < header.end_offset());
+        header.end_offset() > end_ ||
+        (after != nullptr && NeedsNext(header) && after->base_offset < header.end_offset());
     if (is_too_large || (indexed_last_ && *indexed_last_ != header.last_offset())) {
       return "its offset " + std::to_string(header.base_offset.value()) + " is not what it was";
     }
@@ -44,6 +45,17 @@ class BatchOrder {
              std::to_string(epoch->value()) + ", with which it was written";
     }
     return "";
+  }
+  // As Judge, with the bytes behind the batch. They lack a whole header only where the file ends.
+  std::string JudgeBefore(const records::BatchHeader& header, std::string_view behind) const {
+    if (!NeedsNext(header) || behind.size() < records::kHeaderBytes) return Judge(header, nullptr);
+    const auto after = records::ParseHeader(behind);
+    return after ? Judge(header, &*after)
+                 : "its offset cannot be verified: the next batch is corrupt";
+  }
+  // Whether only the next header can tell a gap before this batch from a corrupt offset.
+  bool NeedsNext(const records::BatchHeader& header) const {
+    return header.base_offset > least_ && !indexed_last_;
   }
   void Take(const records::BatchHeader& header) {
     least_ = header.end_offset();

@@ -119,9 +119,118 @@ TEST(Mending, NoReadSizeServesABatchAtARaisedOffset) {
     t.Open();
     std::string& file = *t.world.Find(std::string(kFolder) + "/00000000000000000000.log");
     file[BatchOf(".").size() + 7] ^= 2;
-    ASSERT_FALSE(t.Read(1, 5, max_bytes)) << max_bytes;
+    ASSERT_FALSE(t.Read(1, max_bytes % 2 == 0 ? 5 : 3, max_bytes)) << max_bytes;
     EXPECT_EQ(t.log->damages().size(), 1U);
   }
+}
+
+// Ten batches whose size is a power of two, so that a flipped bit in a length leads to another one.
+class EvenLog : public LogFixture {
+ public:
+  static constexpr size_t kBatchBytes = 128;
+  static constexpr size_t kMagic = 16;
+
+  EvenLog() : LogFixture({.index_interval_bytes = 4096}) {
+    Open();
+    for (int64_t i = 0; i < 10; ++i) {
+      records::BatchBuilder builder;
+      builder.Add({i}, std::nullopt, std::string(59, '.'));
+      EXPECT_TRUE(Append(builder.Build()));
+    }
+    Close();
+    Open();
+    intact = file();
+    EXPECT_EQ(intact.size(), 10 * kBatchBytes);
+  }
+  std::string& file() { return *world.Find(std::string(kFolder) + "/00000000000000000000.log"); }
+  void Flip(size_t batch, size_t bit) {
+    file()[(batch * kBatchBytes) + (bit / 8)] ^= static_cast<char>(1 << (bit % 8));
+  }
+
+  std::string intact;
+};
+
+TEST(Mending, ACorruptHeaderNeverMakesAReadSkipOrMoveABatch) {
+  for (size_t bit = 0; bit < 8 * records::kHeaderBytes; ++bit) {
+    for (size_t variant = 0; variant < 8; ++variant) {
+      SCOPED_TRACE(testing::Message() << "bit " << bit << ", variant " << variant);
+      EvenLog t;
+      t.Flip(1, bit);
+      if (variant & 1) t.Flip(2, 8 * EvenLog::kMagic);
+      const size_t from = variant & 2 ? 2 : 1;
+      const auto read = t.Read(static_cast<int64_t>(from), variant & 4 ? 3 : 10, 1);
+      if (read) {
+        ASSERT_EQ(read->view(), t.intact.substr(from * EvenLog::kBatchBytes, EvenLog::kBatchBytes));
+        continue;
+      }
+      const auto damage = t.Wait<Result<std::optional<Damage>>>(
+          [&](auto done) { t.log->Diagnose(std::move(done)); });
+      ASSERT_EQ(damage.value().value().from, Offset(1));
+    }
+  }
+}
+
+TEST(Mending, ACorruptHeaderNeverMisleadsASearchByTime) {
+  for (size_t bit = 0; bit < 8 * records::kHeaderBytes; ++bit) {
+    EvenLog t;
+    t.Flip(1, bit);
+    ASSERT_FALSE(t.Wait<Result<std::optional<TimedOffset>>>([&](auto done) {
+      t.log->OffsetForTime({1}, Offset(10), std::move(done));
+    })) << bit;
+    ASSERT_EQ(t.log->damages().size(), 1U) << bit;
+  }
+}
+
+TEST(Mending, RestoresAFileThatVanishesFromAnOpenLog) {
+  for (bool is_read : {false, true}) {
+    Pair t;
+    t.Close();
+    t.Open();
+    ASSERT_TRUE(t.Wait<Result<void>>([&](auto done) {
+      t.world.Remove(std::string(kFolder) + "/00000000000000000000.log", std::move(done));
+    }));
+    if (is_read) {
+      EXPECT_FALSE(t.Read(0, 5));
+    } else {
+      t.Look();
+    }
+    ASSERT_GE(t.Heal(), 1);
+    t.ExpectWhole();
+  }
+}
+
+TEST(Mending, ServesTheRestOnceACorruptRangeIsDeleted) {
+  for (size_t at = 0; at < 600; at += 3) {
+    SCOPED_TRACE(at);
+    Pair t;
+    (*t.File(0))[at] ^= 4;
+    t.Look();
+    const int64_t start = t.Diagnose().value().value().to.value();
+    ASSERT_TRUE(t.DeleteBefore(start));
+    t.Close();
+    t.Open();
+    if (!t.Read(start, start + 1)) ASSERT_EQ(t.Diagnose().value(), std::nullopt);
+    const auto read = t.Read(start, start + 1);
+    ASSERT_TRUE(read) << read.error();
+    EXPECT_EQ(read->view(), t.whole.Read(start, start + 1)->view());
+  }
+}
+
+TEST(Mending, RemembersDamageAcrossACrash) {
+  Pair t;
+  (*t.File(0))[200] ^= 1;
+  t.Look();
+  const Damage found = t.Diagnose().value().value();
+  t.Close();
+  t.Open();
+  ASSERT_EQ(t.log->damages().size(), 1U);
+  (*t.File(t.Bases()[1]))[200] ^= 1;
+  t.Look();
+  ASSERT_TRUE(t.Diagnose());
+  t.Crash();
+  t.Open();
+  ASSERT_EQ(t.log->damages().size(), 2U);
+  EXPECT_EQ(t.log->damages()[0].from, found.from);
 }
 
 TEST(Mending, TakesNoMoreThanWhatIsDamaged) {

@@ -8,6 +8,10 @@ BatchPlace PlaceOf(const LogState& log, const Segment& segment, Offset from) {
   const LeaderEpochs& epochs = log.folds.epochs;
   const uint64_t position = indexes.offsets.Floor(from);
   BatchPlace place{position, BatchOrder(segment, indexes, position, segment.base(), epochs)};
+  const IntactStart& start = log.intact_start;
+  if (start.segment.lock().get() == &segment && start.offset <= from && start.position > position) {
+    place = {start.position, BatchOrder(segment, indexes, start.position, start.offset, epochs)};
+  }
   for (const Damage& damage : log.damages.all()) {
     const bool is_here = damage.from >= segment.base() && damage.to <= segment.end();
     const uint64_t end = damage.position + damage.bytes;

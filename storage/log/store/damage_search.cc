@@ -28,8 +28,8 @@ class OrderedScan {
     return "";
   }
   // Nothing comes behind the last one, or what does is no batch.
-  std::string TakeLast(uint64_t end) {
-    std::string fault = last_ ? order_.Judge(*last_, nullptr) : "";
+  std::string TakeLast(uint64_t end, std::string_view behind) {
+    std::string fault = last_ ? order_.JudgeBefore(*last_, behind) : "";
     if (!fault.empty()) return fault;
     if (last_) order_.Take(*last_);
     last_.reset();
@@ -81,6 +81,17 @@ host::Task<Result<Scrubbed>> DamageSearch::ScrubOnce(Offset from, size_t max_byt
   }
   const SegmentFold sealed = SealedPart(segment);
   if (sealed.end <= from) co_return Scrubbed{from, std::nullopt};
+  auto scrubbed = co_await ScrubSegment(segment, sealed, from, max_bytes);
+  if (scrubbed) co_return scrubbed;
+  const bool is_missing = co_await files_.ReportIfMissing(segment, scrubbed.error(), before);
+  if (!is_missing) co_return scrubbed;
+  co_return Scrubbed{sealed.end, std::nullopt};
+}
+
+host::Task<Result<Scrubbed>> DamageSearch::ScrubSegment(SegmentPointer segment, SegmentFold sealed,
+                                                        Offset from, size_t max_bytes) {
+  const Segments& segments = log_.segments;
+  const Segments::Seen before = segments.seen();
   if (auto loaded = co_await files_.Load(segment); !loaded) {
     co_return std::unexpected(loaded.error());
   }
@@ -128,7 +139,10 @@ host::Task<Result<DamageSearch::OrderedEnd>> DamageSearch::ScanOrdered(SegmentPo
   std::string fault = is_enough ? "" : scanned->fault;
   // What stands before a fault may be at fault itself.
   if (!is_enough && !is_judged) {
-    std::string last = ordered.TakeLast(scanned->position);
+    Result<Bytes> behind;
+    if (!fault.empty()) behind = co_await ReadFile(file, scanned->position, records::kHeaderBytes);
+    if (!behind) co_return std::unexpected(behind.error());
+    std::string last = ordered.TakeLast(scanned->position, behind->view());
     if (!last.empty()) fault = std::move(last);
   }
   co_return OrderedEnd{ordered.position(), ordered.least(), is_enough, std::move(fault)};
@@ -181,7 +195,10 @@ host::Task<Result<std::vector<Damage>>> DamageSearch::FindIn(SegmentPointer segm
                      .from = scanned->least,
                      .to = next->offset,
                      .what = scanned->fault});
-    if (found.back().to <= log_.ends.start) found.pop_back();
+    if (found.back().to <= log_.ends.start) {
+      found.pop_back();
+      log_.intact_start = {segment, next->position, next->offset};
+    }
     if (next->position == looked.end.position) co_return std::move(found);
     position = next->position;
     order = BatchOrder(*segment, *looked.indexes, position, next->offset, log_.folds.epochs);

@@ -49,6 +49,8 @@ class DamageSearch {
   };
 
   host::Task<Result<Scrubbed>> ScrubOnce(Offset from, size_t max_bytes);
+  host::Task<Result<Scrubbed>> ScrubSegment(SegmentPointer segment, SegmentFold sealed, Offset from,
+                                            size_t max_bytes);
   // Of what is still written, what is below the recovery point.
   SegmentFold SealedPart(const SegmentPointer& segment) const;
   // The batches of the span, up to the first that is at fault: or until they are beyond an offset,

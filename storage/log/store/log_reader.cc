@@ -14,6 +14,8 @@ namespace {
 struct Found {
   // Batches that end at or below what was asked; may reach beyond the bytes.
   size_t skip = 0;
+  // The size of the last of them.
+  size_t last_skipped = 0;
   // Whole batches behind them; 0 if the first is not there whole.
   size_t take = 0;
   // What must be there behind `skip` to take one.
@@ -26,14 +28,8 @@ struct Found {
 Answer<records::BatchHeader> InOrder(std::string_view bytes, const BatchOrder& order) {
   auto header = records::ParseHeader(bytes);
   if (!header) return header;
-  std::optional<records::BatchHeader> next;
-  // Only where offsets are missing does it matter what follows.
-  const bool has_next = bytes.size() >= header->size() + records::kHeaderBytes;
-  if (header->base_offset > order.least() && has_next) {
-    auto after = records::ParseHeader(bytes.substr(header->size()));
-    if (after) next = *after;
-  }
-  std::string fault = order.Judge(*header, next ? &*next : nullptr);
+  std::string fault =
+      order.JudgeBefore(*header, bytes.substr(std::min(header->size(), bytes.size())));
   if (!fault.empty()) return Refuse(ErrorCode::kCorruptMessage, std::move(fault));
   return header;
 }
@@ -48,7 +44,8 @@ Answer<Found> FindBatches(std::string_view bytes, bool is_file_end, Offset from,
       found.need = header->size();
       break;
     }
-    found.skip += header->size();
+    found.last_skipped = header->size();
+    found.skip += found.last_skipped;
     order.Take(*header);
   }
   size_t at = found.skip;
@@ -56,14 +53,12 @@ Answer<Found> FindBatches(std::string_view bytes, bool is_file_end, Offset from,
     auto header = InOrder(bytes.substr(at), order);
     if (!header && found.take > 0) break;
     if (!header) return std::unexpected(header.error());
+    found.need = header->size() + records::kHeaderBytes;
+    if (order.NeedsNext(*header) && !is_file_end && at + found.need > bytes.size()) break;
     size_t taken = found.take + header->size();
     if (header->base_offset >= limit) found.is_beyond = found.take == 0;
     if (header->base_offset >= limit || at + header->size() > bytes.size()) break;
     if (found.take > 0 && taken > max_bytes) break;
-    // Only the next header tells a gap from a corrupt offset.
-    found.need = header->size() + records::kHeaderBytes;
-    if (header->base_offset > order.least() && !is_file_end && at + found.need > bytes.size())
-      break;
     // What is damaged is not served, and what comes before it is.
     auto whole = records::ParseBatch(bytes.substr(at));
     if (!whole && !PLANTED_BUG("log: a damaged batch is served")) {
@@ -84,6 +79,25 @@ Bytes Served(const Bytes& read, size_t skip, size_t size) {
   Bytes served = read.Slice(skip, size);
   if (read.size() - size <= std::max(kSpareMost, size)) return served;
   return Bytes::FromString(served.ToString());
+}
+
+// Nothing if more has to be read first.
+std::optional<Bytes> Serve(const Bytes& read, const Found& found, Offset limit, ReadSize size) {
+  if (found.is_beyond) return Bytes();
+  if (size.large_first == LargeFirst::kHeader) {
+    // What is passed over may reach beyond what was read.
+    auto first = records::ParseHeader(read.view().substr(std::min(found.skip, read.size())));
+    if (first && first->base_offset < limit && first->size() > size.max_bytes) {
+      return Served(read, found.skip, records::kHeaderBytes);
+    }
+  }
+  if (found.take == 0) return std::nullopt;
+  return Served(read, found.skip, found.take);
+}
+
+bool Includes(const Bytes& served, Offset from) {
+  const auto first = records::ParseHeader(served.view());
+  return first && first->base_offset <= from;
 }
 
 }  // namespace
@@ -137,6 +151,7 @@ host::Task<Result<Bytes>> LogReader::ReadOnce(Offset from, Offset limit, ReadSiz
     if (!whole) co_return std::unexpected(whole.error());
     if (segment->end() > from && segment->bytes() > 0) {
       auto read = co_await ReadSegment(segment, from, limit, size);
+      if (!read) co_await files_.ReportIfMissing(segment, read.error(), before);
       if (!read || !read->empty() || segments.seen() != before) co_return read;
     }
     SegmentPointer next = segments.After(segment->base());
@@ -184,6 +199,9 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
   size_t want = static_cast<size_t>(std::min<uint64_t>(size.max_bytes, end)) +
                 2 * static_cast<size_t>(log_.options.index_interval_bytes);
   std::string damage = "the file ends too early";
+  size_t last_skipped = 0;
+  std::optional<Bytes> served;
+  size_t taken = 0;
   while (position < end) {
     want = static_cast<size_t>(std::min<uint64_t>(want, end - position));
     auto bytes = co_await ReadFile(*file, position, want);
@@ -194,26 +212,31 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
       damage = found.error().message;
       break;
     }
-    if (size.large_first == LargeFirst::kHeader) {
-      // What is passed over may reach beyond what was read.
-      auto first = records::ParseHeader(bytes->view().substr(std::min(found->skip, bytes->size())));
-      if (first && first->base_offset >= limit) co_return Bytes();
-      const bool is_large = first && first->size() > size.max_bytes;
-      if (is_large) co_return Served(*bytes, found->skip, records::kHeaderBytes);
-    }
-    if (found->take > 0) {
-      AddCursor({order.least(), segment->base(), position + found->skip + found->take, before});
-      co_return Served(*bytes, found->skip, found->take);
-    }
     position += found->skip;
-    if (position == end) co_return Bytes();
-    // The first batch begins at the limit or after it.
-    if (found->is_beyond) co_return Bytes();
+    if (found->skip > 0) last_skipped = found->last_skipped;
+    served = Serve(*bytes, *found, limit, size);
+    if (served) {
+      taken = served->size() == found->take ? found->take : 0;
+      break;
+    }
     if (found->skip == 0 && found->need <= bytes->size()) break;
     if (bytes->size() < want || position + found->need > end) break;
     want = std::max(want, found->need + records::kHeaderBytes);
   }
-  if (position == end) co_return Bytes();
+  if (position == end) served.emplace();
+  if (served && last_skipped > 0 && !Includes(*served, from)) {
+    // A corrupt length or offset delta in the batch before would look like a gap too.
+    auto passed = co_await Scan(
+        *file, path, position - last_skipped, position, records::BatchRun::Check::kChecksums,
+        [](const records::BatchHeader&, uint64_t) { return std::string(); });
+    if (!passed) co_return std::unexpected(passed.error());
+    damage = passed->fault;
+    if (!damage.empty()) served.reset();
+  }
+  if (served) {
+    if (taken > 0) AddCursor({order.least(), segment->base(), position + taken, before});
+    co_return *std::move(served);
+  }
   // A replacement that is under way may have put another file under the same name.
   co_await log_.turns.BeforeArranging();
   if (log_.segments.seen() == before) {

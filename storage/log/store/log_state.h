@@ -42,6 +42,14 @@ struct Folds {
 };
 using FoldsPointer = std::shared_ptr<const Folds>;
 
+// The first intact batch after a corrupt range that lies below the log's start. That range needs no
+// repair, but the index may still lead into it.
+struct IntactStart {
+  std::weak_ptr<const Segment> segment;
+  uint64_t position = 0;
+  Offset offset;
+};
+
 struct LogState {
   // As recovery found it.
   LogState(host::Host its_host, std::string its_folder, LogOptions its_options,
@@ -56,6 +64,7 @@ struct LogState {
   Turns turns;
   Segments segments;
   Damages damages;
+  IntactStart intact_start;
   Ends ends;
   // Of all that has offsets.
   Folds folds;

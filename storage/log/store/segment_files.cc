@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -75,6 +76,19 @@ host::Task<Result<FilePointer>> SegmentFiles::Reader(SegmentPointer segment) {
     reader_of_ = segment;
   }
   co_return opened;
+}
+
+host::Task<bool> SegmentFiles::ReportIfMissing(SegmentPointer segment, Error error,
+                                               Segments::Seen before) {
+  if (error.kind != Error::Kind::kNotFound || segment->bytes() == 0) co_return false;
+  // The log itself may be removing or replacing the file.
+  co_await log_.turns.BeforeArranging();
+  const Offset from = std::max(segment->base(), log_.ends.start);
+  if (log_.turns.IsOver() || log_.segments.seen() != before || from >= segment->end())
+    co_return false;
+  log_.Report(
+      DamageAt(log_.RecordsPath(segment->base()), 0, from, segment->end(), "it is missing"));
+  co_return true;
 }
 
 host::Task<Result<FilePointer>> SegmentFiles::Active() {

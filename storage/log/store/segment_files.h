@@ -32,6 +32,8 @@ class SegmentFiles {
   // Brings the segment's indexes into memory, where they stay for a while.
   host::Task<Result<void>> Load(SegmentPointer segment);
   host::Task<Result<FilePointer>> Reader(SegmentPointer segment);
+  // After a read that began at `before` has failed. Returns whether the file is lost.
+  host::Task<bool> ReportIfMissing(SegmentPointer segment, Error error, Segments::Seen before);
   // The active segment's, to be written; its indexes are in memory with it.
   host::Task<Result<FilePointer>> Active();
 
