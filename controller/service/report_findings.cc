@@ -149,7 +149,8 @@ void FindDamagedReplicas(const HealthFacts& facts, Findings& findings) {
       message << "node " << report.node_id() << " cannot read " << *partition << " from offset "
               << damaged.start_offset() << " to before " << damaged.end_offset()
               << ", because its copy is corrupt. It repairs that from an intact replica, so start "
-                 "any node that may have one. The node's log names the file";
+                 "any node that may have one. If none has, weir records delete gives up these "
+                 "records and all earlier ones";
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "damaged_replica", ResourceName(*partition),
                  message);
     }
