@@ -107,7 +107,8 @@ void Healer::Discard(Partition& partition, const log::Damage& damage) {
 
 void Healer::Ask(Partition& partition, const log::Damage& damage) {
   const auto epoch = partition.shared_log().epoch();
-  const auto holders = partition.shared_log().HoldersOf(damage.from, damage.to);
+  const Offset from = std::max(damage.from, partition.log()->start());
+  const auto holders = partition.shared_log().HoldersOf(from, damage.to);
   if (!epoch || holders.empty()) return Later("no other replica is known to hold it now");
   const NodeId holder = holders[wards_.at(*present_).asked++ % holders.size()];
   auto endpoint = endpoint_of_(holder);
@@ -116,7 +117,7 @@ void Healer::Ask(Partition& partition, const log::Damage& damage) {
   request.set_cluster_id(cluster_().ToBytes());
   PutId(*present_, &request);
   request.set_leader_epoch(epoch->value());
-  request.set_from(std::max(damage.from, partition.log()->start()).value());
+  request.set_from(from.value());
   request.set_to(damage.to.value());
   request.set_max_bytes(static_cast<int32_t>(kCopyBytes));
   host_.network.Call(

@@ -87,6 +87,16 @@ TEST_F(Healing, ALeaderIsMendedByAFollower) {
   EXPECT_TRUE(cluster.Fetched(1, 0));
 }
 
+TEST_F(Healing, ALeaderIsMendedWhereTheDamageBeginsBelowTheLogStart) {
+  cluster.node(1).partition.DeleteRecords(Offset(2), seconds(5),
+                                          [](const auto& done) { EXPECT_TRUE(done); });
+  cluster.world().RunFor(seconds(5));
+  Flip(1, 16);
+  ASSERT_FALSE(cluster.Fetched(1, 2));
+  ASSERT_TRUE(IsMended(1));
+  EXPECT_TRUE(cluster.Fetched(1, 2));
+}
+
 TEST_F(Healing, WhoIsDamagedWhereOthersAreWholeMendsOthersWhereItIsWhole) {
   Flip(1, 100);
   Flip(2, 300);
