@@ -50,13 +50,11 @@ class BatchOrder {
   std::string JudgeBefore(const records::BatchHeader& header, std::string_view behind) const {
     if (!NeedsNext(header) || behind.size() < records::kHeaderBytes) return Judge(header, nullptr);
     const auto after = records::ParseHeader(behind);
-    return after ? Judge(header, &*after)
-                 : "its offset cannot be verified: the next batch is corrupt";
+    if (after || indexed_last_) return Judge(header, after ? &*after : nullptr);
+    return "its offset cannot be verified: the next batch is corrupt";
   }
-  // Whether only the next header can tell a gap before this batch from a corrupt offset.
-  bool NeedsNext(const records::BatchHeader& header) const {
-    return header.base_offset > least_ && !indexed_last_;
-  }
+  // Whether it takes the next header to tell a gap before this batch from a corrupt offset.
+  bool NeedsNext(const records::BatchHeader& header) const { return header.base_offset > least_; }
   void Take(const records::BatchHeader& header) {
     least_ = header.end_offset();
     indexed_last_.reset();
