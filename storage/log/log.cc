@@ -110,8 +110,8 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
                                               InDirectory in) {
   journal::Tail journaled;
   if (in.journal != nullptr) journaled = in.journal->TailOf(in.partition);
-  auto recovered =
-      co_await Recover(host.disk, folder, options, std::move(journaled), in.recoveries);
+  auto recovered = co_await Recover(host.disk, host.clock.WallNow(), folder, options,
+                                    std::move(journaled), in.recoveries);
   if (!recovered) {
     co_return std::unexpected(recovered.error().While("opening the log in " + folder));
   }

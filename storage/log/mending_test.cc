@@ -132,11 +132,7 @@ class EvenLog : public LogFixture {
 
   EvenLog() : LogFixture({.index_interval_bytes = 4096}) {
     Open();
-    for (int64_t i = 0; i < 10; ++i) {
-      records::BatchBuilder builder;
-      builder.Add({i}, std::nullopt, std::string(59, '.'));
-      EXPECT_TRUE(Append(builder.Build()));
-    }
+    for (int64_t i = 0; i < 10; ++i) AppendAt(i);
     Close();
     Open();
     intact = file();
@@ -145,6 +141,25 @@ class EvenLog : public LogFixture {
   std::string& file() { return *world.Find(std::string(kFolder) + "/00000000000000000000.log"); }
   void Flip(size_t batch, size_t bit) {
     file()[(batch * kBatchBytes) + (bit / 8)] ^= static_cast<char>(1 << (bit % 8));
+  }
+  void AppendAt(int64_t timestamp) {
+    records::BatchBuilder builder;
+    builder.Add({timestamp}, std::nullopt, std::string(59, '.'));
+    EXPECT_TRUE(Append(builder.Build()));
+  }
+  void ExpectRepairedWithTimestamp(size_t batch, int64_t timestamp) {
+    ASSERT_TRUE(
+        Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); }));
+    const Bytes copy = Bytes::FromString(intact.substr(batch * kBatchBytes, kBatchBytes));
+    ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(copy, std::move(done)); }));
+    for (int opening = 0; opening < 2; ++opening) {
+      EXPECT_GE(log->SuffixFrom(Offset(0)).first.largest.ms, timestamp);
+      const auto found = OffsetForTime(timestamp);
+      ASSERT_TRUE(found);
+      EXPECT_EQ(found->offset, Offset(static_cast<int64_t>(batch)));
+      Close();
+      Open();
+    }
   }
 
   std::string intact;
@@ -197,6 +212,31 @@ TEST(Mending, RestoresAFileThatVanishesFromAnOpenLog) {
     ASSERT_GE(t.Heal(), 1);
     t.ExpectWhole();
   }
+}
+
+TEST(Mending, KeepsTheTimestampsOfASegmentWhoseIndexesAreRebuiltWhileItIsCorrupt) {
+  // In the magic byte, and in the largest timestamp.
+  for (size_t bit : {8 * EvenLog::kMagic, size_t{(8 * 42) + 3}}) {
+    EvenLog t;
+    t.Close();
+    t.Flip(9, bit);
+    t.Put(std::string(kFolder) + "/00000000000000000000.timeindex", "corrupt index");
+    t.Open();
+    ASSERT_FALSE(t.Read(9, 10));
+    t.ExpectRepairedWithTimestamp(9, 9);
+  }
+}
+
+TEST(Mending, AllowsForTheTimestampOfABatchThatRecoveryCannotRead) {
+  EvenLog t;
+  for (int64_t timestamp : {50, 20, 21}) t.AppendAt(timestamp);
+  t.world.RunAll();
+  t.Crash();
+  t.intact = t.file();
+  t.Flip(10, 800);
+  t.world.wall_now = {60};
+  t.Open();
+  t.ExpectRepairedWithTimestamp(10, 50);
 }
 
 TEST(Mending, ServesTheRestOnceACorruptRangeIsDeleted) {

@@ -56,8 +56,13 @@ bool Restores(const journal::Tail& journaled, Offset from, uint64_t bytes) {
 
 class Recovery {
  public:
-  Recovery(host::Disk& disk, LogOptions options, journal::Tail journaled, RecoveryTurns* turns)
-      : disk_(disk), options_(options), journaled_(std::move(journaled)), turns_(turns) {}
+  Recovery(host::Disk& disk, WallTime now, LogOptions options, journal::Tail journaled,
+           RecoveryTurns* turns)
+      : disk_(disk),
+        now_(now),
+        options_(options),
+        journaled_(std::move(journaled)),
+        turns_(turns) {}
 
   host::Task<Result<Recovered>> Run(std::string path);
 
@@ -98,6 +103,7 @@ class Recovery {
   }
 
   host::Disk& disk_;
+  const WallTime now_;
   const LogOptions options_;
   const journal::Tail journaled_;
   RecoveryTurns* const turns_;
@@ -399,6 +405,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
     if (!end->fault.empty()) {
       AddDamage(DamageAt(path, end->position, found_.end, next, end->fault));
       found_.writers.transactions.Miss(found_.end);
+      AssumeTimestamp(segment->file.fold, next, now_);
       segment->file.fold.bytes = *size;
       segment->file.fold.end = found_.end = std::max(found_.end, next);
     }
@@ -459,6 +466,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     damage.bytes = (*behind)->position - end.position;
     const SegmentFold fold_before = fold;
     const Offset end_before = found_.end;
+    AssumeTimestamp(fold, damage.to, now_);
     fold.bytes = (*behind)->position;
     fold.end = found_.end = (*behind)->offset;
     if (damage.to > found_.start) found_.writers.transactions.Miss(end_before);
@@ -548,9 +556,10 @@ host::Task<Result<void>> Recovery::DropAll() {
 
 }  // namespace
 
-host::Task<Result<Recovered>> Recover(host::Disk& disk, std::string folder, LogOptions options,
-                                      journal::Tail journaled, RecoveryTurns* turns) {
-  Recovery recovery(disk, options, std::move(journaled), turns);
+host::Task<Result<Recovered>> Recover(host::Disk& disk, WallTime now, std::string folder,
+                                      LogOptions options, journal::Tail journaled,
+                                      RecoveryTurns* turns) {
+  Recovery recovery(disk, now, options, std::move(journaled), turns);
   auto recovered = co_await recovery.Run(folder);
   if (!recovered) co_return std::unexpected(recovered.error());
   co_return std::move(recovered);

@@ -45,7 +45,8 @@ struct Recovered {
 // The batches of `journaled` will be put back behind the end. Whatever a crash or corruption did to
 // them, the last file is cut at the first that is not whole, unless it has more than the journal.
 // Where records are to be read through, it waits for one of `turns`.
-host::Task<Result<Recovered>> Recover(host::Disk& disk, std::string folder, LogOptions options,
-                                      journal::Tail journaled = {}, RecoveryTurns* turns = nullptr);
+host::Task<Result<Recovered>> Recover(host::Disk& disk, WallTime now, std::string folder,
+                                      LogOptions options, journal::Tail journaled = {},
+                                      RecoveryTurns* turns = nullptr);
 
 }  // namespace weir::log

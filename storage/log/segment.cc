@@ -93,6 +93,12 @@ Damage DamageAt(std::string path, uint64_t position, Offset from, Offset to, std
                 .what = std::move(what)};
 }
 
+void AssumeTimestamp(SegmentFold& fold, Offset to, WallTime latest) {
+  if (latest <= fold.largest || fold.end >= to || fold.end - fold.base > INT32_MAX) return;
+  fold.largest = latest;
+  fold.largest_at = fold.end;
+}
+
 void SetChecksums(const Indexes& indexes, Checkpoint::File* file) {
   file->offsets_checksum = codec::Crc32c(indexes.offsets.Encode(file->fold.offset_entries));
   file->times_checksum = codec::Crc32c(indexes.times.Encode(file->fold.time_entries));
@@ -137,19 +143,25 @@ host::Task<Result<FoundDamage>> LoadIndexes(host::Disk& disk, std::string folder
   if (!records) co_return std::unexpected(records.error());
   SegmentFold fold(base);
   auto indexes = std::make_shared<Indexes>(base);
-  auto end = co_await Scan(*records, path, 0, file.fold.bytes, BatchRun::Check::kHeaders,
-                           [&](const BatchHeader& header, uint64_t) -> std::string {
-                             std::string fault = OutOfPlace(header, base, fold.end);
-                             if (fault.empty() && header.end_offset() > file.fold.end) {
-                               fault = "it belongs to another file";
-                             }
-                             if (fault.empty()) fold.Add(header, interval, indexes.get());
-                             return fault;
-                           });
+  auto end = co_await Scan(
+      *records, path, 0, file.fold.bytes, BatchRun::Check::kHeaders,
+      [&](const BatchHeader& header, uint64_t) -> std::string {
+        std::string fault = OutOfPlace(header, base, fold.end);
+        if (fault.empty() && header.end_offset() > file.fold.end) {
+          fault = "it belongs to another file";
+        }
+        return fault;
+      },
+      [&](BatchHeader header, std::string_view batch) {
+        if (!records::ParseBatch(batch)) header.max_timestamp = file.fold.largest;
+        fold.Add(header, interval, indexes.get());
+      });
   if (!end) co_return std::unexpected(end.error());
   FoundDamage damage;
   if (!end->fault.empty()) {
     damage = DamageAt(path, end->position, fold.end, file.fold.end, end->fault);
+    AssumeTimestamp(fold, file.fold.end, file.fold.largest);
+    fold.first_timestamp = file.fold.first_timestamp;
   }
   if (segment->indexes) co_return std::move(damage);
   if (file.fold.last_time_entry == file.fold.largest) fold.Finish(*indexes);
@@ -158,6 +170,8 @@ host::Task<Result<FoundDamage>> LoadIndexes(host::Disk& disk, std::string folder
   fold.bytes = file.fold.bytes;
   segment->file.fold = fold;
   segment->indexes = indexes;
+  // Incomplete indexes are not saved, so that they are built again after the repair.
+  if (damage) co_return std::move(damage);
   auto saved = co_await SaveIndexes(disk, folder, indexes, &segment->file);
   if (!saved) co_return std::unexpected(saved.error());
   co_return std::move(damage);

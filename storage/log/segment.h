@@ -53,6 +53,10 @@ using FoundDamage = std::optional<Damage>;
 host::Task<Result<FoundDamage>> LoadIndexes(host::Disk& disk, std::string folder,
                                             SegmentPointer segment, uint64_t interval);
 
+// Takes the corrupt batches from the fold's end to `to` for as recent as `latest`. A timestamp that
+// is too low would outlast their repair: retention would delete them early, and a search miss them.
+void AssumeTimestamp(SegmentFold& fold, Offset to, WallTime latest);
+
 // Where `position` of a file is damaged, and which records are lost by it.
 Damage DamageAt(std::string path, uint64_t position, Offset from, Offset to, std::string what);
 

@@ -43,7 +43,7 @@ class Changing : public PartsFixture {
   // What a start after a crash would find.
   Recovered AfterCrash() {
     world.Crash();
-    auto again = Run(Recover(world, kFolder, options));
+    auto again = Run(Recover(world, world.wall_now, kFolder, options));
     EXPECT_TRUE(again) << again.error();
     return std::move(*again);
   }

@@ -178,6 +178,7 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
                                                       std::to_string(scanned->position) + ": " +
                                                       scanned->fault);
     }
+    AssumeTimestamp(fold, known->to, log_.segments.Of(base)->file.fold.largest);
     fold.bytes += known->bytes;
     fold.end = std::max(fold.end, known->to);
   }

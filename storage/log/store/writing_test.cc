@@ -109,7 +109,7 @@ TEST_F(RecoveryPointTest, LeavesNothingToBeScannedWhereItWasSealed) {
   Await(point->Seal(log->folds, /*stays_active=*/false));
   EXPECT_FALSE(log->segments.has_active());
   world.Crash();
-  auto again = Run(Recover(world, kFolder, options));
+  auto again = Run(Recover(world, world.wall_now, kFolder, options));
   ASSERT_TRUE(again) << again.error();
   EXPECT_EQ(again->end, Offset(2));
   EXPECT_EQ(again->scanned_bytes, 0U);
