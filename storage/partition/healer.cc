@@ -151,7 +151,8 @@ void Healer::Mended(NodeId from, size_t bytes, const Result<void>& mended) {
   LOG(INFO) << *present_ << ": " << bytes << " damaged bytes are replaced by those of node "
             << from;
   Ward& ward = wards_.at(*present_);
-  ward.backoff = Duration::zero();
+  // The same holder is asked next. The backoff stays, because a later failure may undo this piece.
+  --ward.asked;
   // Others have their turn between two ranges.
   ward.due = host_.clock.Now();
   ++round_;
