@@ -239,6 +239,34 @@ TEST(Mending, AllowsForTheTimestampOfABatchThatRecoveryCannotRead) {
   t.ExpectRepairedWithTimestamp(10, 50);
 }
 
+TEST(Mending, NoticesAFileFromBeforeItsCompaction) {
+  for (bool is_read : {false, true}) {
+    EvenLog t;
+    t.log->SetOptions({.roll = {.bytes = t.intact.size()}});
+    t.AppendAt(10);
+    t.world.RunAll();
+    const std::string compacted = t.intact.substr(4 * EvenLog::kBatchBytes);
+    t.Put(t.log->CleanedPath(Offset(0)), compacted);
+    ASSERT_TRUE(t.Replace({Offset(0)}));
+    t.Close();
+    t.file() = t.intact;
+    t.Open();
+    if (is_read) {
+      EXPECT_FALSE(t.Read(6, 11));
+    } else {
+      ASSERT_TRUE(t.Wait<Result<Scrubbed>>(
+          [&](auto done) { t.log->Scrub(Offset(0), 1 << 20, std::move(done)); }));
+    }
+    ASSERT_TRUE(t.Wait<Result<std::optional<Damage>>>(
+        [&](auto done) { t.log->Diagnose(std::move(done)); }));
+    ASSERT_FALSE(t.Read(0, 11));
+    ASSERT_TRUE(t.Wait<Result<void>>(
+        [&](auto done) { t.log->Mend(Bytes::FromString(compacted), std::move(done)); }));
+    EXPECT_EQ(t.Read(0, 11).value().view(), compacted);
+    EXPECT_TRUE(t.log->damages().empty());
+  }
+}
+
 TEST(Mending, ServesTheRestOnceACorruptRangeIsDeleted) {
   for (size_t at = 0; at < 600; at += 3) {
     SCOPED_TRACE(at);

@@ -21,4 +21,15 @@ BatchPlace PlaceOf(const LogState& log, const Segment& segment, Offset from) {
   return place;
 }
 
+host::Task<Result<std::string>> JudgeTrailingGap(FilePointer file, SegmentFold fold, Offset least) {
+  if (least >= fold.end || fold.bytes == 0) co_return std::string();
+  auto beyond = co_await ReadFile(file, fold.bytes, records::kHeaderBytes);
+  if (!beyond) co_return std::unexpected(beyond.error());
+  const auto header = records::ParseHeader(beyond->view());
+  if (!header || header->base_offset < least || header->base_offset >= fold.end)
+    co_return std::string();
+  co_return "the file should have " + std::to_string(fold.bytes) +
+      " bytes, and may be a copy from before a compaction";
+}
+
 }  // namespace weir::log

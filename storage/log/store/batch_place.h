@@ -17,4 +17,8 @@ struct BatchPlace {
 // it. The segment's indexes are in memory.
 BatchPlace PlaceOf(const LogState& log, const Segment& segment, Offset from);
 
+// The segment's last batch ends at `least`. Says why the offsets from there to the segment's end
+// are no gap; empty where they are one. They are not if the file has them beyond its recorded size.
+host::Task<Result<std::string>> JudgeTrailingGap(FilePointer file, SegmentFold fold, Offset least);
+
 }  // namespace weir::log

@@ -145,6 +145,11 @@ host::Task<Result<DamageSearch::OrderedEnd>> DamageSearch::ScanOrdered(SegmentPo
     std::string last = ordered.TakeLast(scanned->position, behind->view());
     if (!last.empty()) fault = std::move(last);
   }
+  if (fault.empty() && ordered.position() == segment->bytes()) {
+    auto gap = co_await JudgeTrailingGap(file, segment->file.fold, ordered.least());
+    if (!gap) co_return std::unexpected(gap.error());
+    fault = *gap;
+  }
   co_return OrderedEnd{ordered.position(), ordered.least(), is_enough, std::move(fault)};
 }
 
@@ -183,6 +188,12 @@ host::Task<Result<std::vector<Damage>>> DamageSearch::FindIn(SegmentPointer segm
         co_await ScanOrdered(segment, *file, order, span, Offset::Max(), looked.end.position);
     if (!scanned) co_return std::unexpected(scanned.error());
     if (scanned->fault.empty()) co_return std::move(found);
+    if (scanned->position == looked.end.position) {
+      // It is not the file that the segment describes, so none of it counts.
+      found.assign(1, DamageAt(path, 0, segment->base(), looked.end.offset, scanned->fault));
+      found.front().bytes = looked.end.position;
+      co_return std::move(found);
+    }
     if (found.empty() && scanned->position == position && from > segment->base()) {
       // What comes before it tells which offsets are lost.
       co_return co_await FindIn(segment, segment->base());

@@ -188,7 +188,8 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
   if (auto loaded = co_await files_.Load(segment); !loaded)
     co_return std::unexpected(loaded.error());
   // What is read may meanwhile grow.
-  const uint64_t end = segment->bytes();
+  const SegmentFold fold = segment->file.fold;
+  const uint64_t end = fold.bytes;
   auto readable = log_.damages.JudgeReadable(from);
   if (!readable) co_return std::unexpected(readable.error());
   auto [position, order] = TakePlaceOf(*segment, from);
@@ -223,7 +224,12 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
     if (bytes->size() < want || position + found->need > end) break;
     want = std::max(want, found->need + records::kHeaderBytes);
   }
-  if (position == end) served.emplace();
+  if (position == end) {
+    auto fault = co_await JudgeTrailingGap(*file, fold, order.least());
+    if (!fault) co_return std::unexpected(fault.error());
+    damage = *fault;
+    if (damage.empty()) served.emplace();
+  }
   if (served && last_skipped > 0 && !Includes(*served, from)) {
     // A corrupt length or offset delta in the batch before would look like a gap too.
     auto passed = co_await Scan(
