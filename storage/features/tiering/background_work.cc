@@ -23,7 +23,7 @@ BackgroundWork::BackgroundWork(const ShardTier::Parts& parts, const BackupWriter
            .image = parts.image,
            .find = std::bind_front(&BackgroundWork::FindCompacted, this),
            .writer = writer,
-           .failures = parts.status.compaction_failures,
+           .status = parts.status,
            .map_bytes = std::min(parts.core.config->cleaning.run.map_bytes,
                                  static_cast<size_t>(parts.config.maintenance_share_bytes())),
            .object_bytes = parts.config.maintenance_share_bytes(),

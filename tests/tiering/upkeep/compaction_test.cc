@@ -28,13 +28,14 @@ class RemoteCompactionTest : public BucketTest, private RemoteLogWriter {
   }
 
   void Start(size_t map_bytes = 1 << 20, uint64_t bytes_per_second = 0) {
+    status_.damage_found = [this](const DamagedObject& object) { reported_.push_back(object); };
     compactor_.emplace(
         RemoteCompactor::Parts{.host = host_,
                                .clock = clock_,
                                .image = [this]() -> const metadata::Image& { return image_; },
                                .find = [this](const PartitionId&) { return led_; },
                                .writer = *this,
-                               .failures = failures_,
+                               .status = status_,
                                .map_bytes = map_bytes,
                                .bytes_per_second = bytes_per_second,
                                .pause = kPause});
@@ -82,7 +83,8 @@ class RemoteCompactionTest : public BucketTest, private RemoteLogWriter {
   std::optional<RemoteCompactor::Led> led_ = RemoteCompactor::Led();
   std::function<void()> after_commit_ = [] {};
   int rewrites_open_ = 0;
-  std::map<PartitionId, Error> failures_;
+  Status status_;
+  std::vector<DamagedObject> reported_;
   std::optional<RemoteCompactor> compactor_;
 
  private:
@@ -371,21 +373,32 @@ TEST_F(RemoteCompactionTest, NoCommitChangesTheTableDespiteFaultsAndMoreKeysThan
   EXPECT_EQ(Records().size(), table.size());
 }
 
+TEST_F(RemoteCompactionTest, ReportsACorruptObjectForRepair) {
+  for (int i = 0; i < 3; ++i) log_.Append({{"k", "1"}, {"k", "2"}});
+  bucket_.Corrupt(KeyOf(log_.keys(), log_.Entries()[1]), 70);
+  Start();
+  Settle();
+  ASSERT_FALSE(reported_.empty());
+  EXPECT_EQ(reported_.front().start, Offset(2));
+  EXPECT_EQ(reported_.front().end, Offset(4));
+}
+
 TEST_F(RemoteCompactionTest, ListsAFailureWhileItLeadsAndUntilARunSucceeds) {
   log_.Append({{"k", "1"}, {"k", "2"}});
   const auto lost = std::exchange(bucket_.objects(), {});
   Start();
   Settle();
-  EXPECT_EQ(failures_.size(), 1U);
+  EXPECT_EQ(status_.compaction_failures.size(), 1U);
+  EXPECT_FALSE(reported_.empty()) << "the manifest is missing";
   led_.reset();
   Settle();
-  EXPECT_TRUE(failures_.empty());
+  EXPECT_TRUE(status_.compaction_failures.empty());
   led_.emplace();
   Settle();
-  EXPECT_EQ(failures_.size(), 1U);
+  EXPECT_EQ(status_.compaction_failures.size(), 1U);
   bucket_.objects() = lost;
   Settle();
-  EXPECT_TRUE(failures_.empty());
+  EXPECT_TRUE(status_.compaction_failures.empty());
   EXPECT_EQ(Records().size(), 1U);
 }
 

@@ -19,6 +19,11 @@ namespace {
 
 using NextObject = Result<std::optional<ManifestEntry>>;
 
+void ReportIfDamaged(const CompactionJob& job, Offset start, Offset end, const Error& error) {
+  if (error.is_missing_or_corrupt() && start < end)
+    job.report({job.keys.partition, start, end, error});
+}
+
 // Walks the objects that end above an offset. A long run outlives the manifest that it began with,
 // so the walk continues in the current one if a page is gone.
 class ObjectWalk {
@@ -38,7 +43,11 @@ class ObjectWalk {
       }
       auto next = co_await cursor_->NextObject();
       if (next && *next) position_ = (*next)->end;
-      if (next || is_current || next.error().kind != Error::Kind::kNotFound) co_return next;
+      if (next) co_return next;
+      if (is_current || next.error().kind != Error::Kind::kNotFound) {
+        ReportIfDamaged(job_, position_, remote.end, next.error());
+        co_return next;
+      }
       cursor_.reset();
     }
   }
@@ -119,7 +128,10 @@ host::Task<Result<std::optional<compaction::Cleanable>>> RemoteCompaction::Plan(
   };
   const auto expired =
       co_await FindObject(LoaderFor(job_.scope.store(), job_.keys), root->manifest, has_expired);
-  if (!expired) co_return std::unexpected(expired.error());
+  if (!expired) {
+    ReportIfDamaged(job_, remote_.start, remote_.end, expired.error());
+    co_return std::unexpected(expired.error());
+  }
   if (!*expired) co_return std::nullopt;
   if ((*expired)->end > tombstone_limit_) {
     report_.awaited_limit = (*expired)->end;
@@ -188,6 +200,7 @@ host::Task<Result<DataObject>> RemoteCompaction::Read(ManifestEntry entry) {
   if (!object && entry.end <= job_.remote().start) {
     co_return Fail(Error::Kind::kUnavailable, "retention has overtaken the run");
   }
+  if (!object) ReportIfDamaged(job_, entry.base, entry.end, object.error());
   co_return object;
 }
 

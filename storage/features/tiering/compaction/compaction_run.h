@@ -19,6 +19,7 @@
 #include "storage/compaction/core/throttle.h"
 #include "storage/features/tiering/core/keys.h"
 #include "storage/features/tiering/remote_log_writer.h"
+#include "storage/features/tiering/status/status.h"
 #include "storage/features/tiering/tasks/task_scope.h"
 
 namespace weir::tier {
@@ -39,6 +40,8 @@ struct CompactionJob {
   // The time that the cluster agrees on, and Partition::CleanOnReplicas.
   std::optional<WallTime> now;
   Offset clean_everywhere;
+  // Has the objects of these offsets verified, and repaired while a replica still has the records.
+  std::function<void(const DamagedObject&)> report;
 };
 
 struct CompactionReport {

@@ -54,7 +54,8 @@ void RemoteCompactor::Search() {
     return turns_->Request(parts_.host.strand, std::move(begin));
   }
   searched_.reset();
-  std::erase_if(parts_.failures, [this](const auto& entry) { return !WillRetry(entry.first); });
+  std::erase_if(parts_.status.compaction_failures,
+                [this](const auto& entry) { return !WillRetry(entry.first); });
   std::erase_if(postponed_, [this](const auto& entry) { return !parts_.find(entry.first); });
   timer_.Set(parts_.host.clock.Now() + Pause());
 }
@@ -104,7 +105,8 @@ void RemoteCompactor::Begin(const PartitionId& id, sharding::TurnQueue::Turn tur
                     .map_bytes = parts_.map_bytes,
                     .object_bytes = parts_.object_bytes,
                     .now = parts_.clock.AgreedNow(),
-                    .clean_everywhere = led.clean_everywhere};
+                    .clean_everywhere = led.clean_everywhere,
+                    .report = parts_.status.damage_found};
   host::Spawn<Result<CompactionReport>>(CompactRemoteLog(std::move(job)),
                                         std::bind_front(&RemoteCompactor::Ended, this));
 }
@@ -113,7 +115,7 @@ void RemoteCompactor::Ended(const Result<CompactionReport>& report) {
   const PartitionId id = running_->id;
   running_.reset();
   ContinueSearch();
-  if (report) parts_.failures.erase(id);
+  if (report) parts_.status.compaction_failures.erase(id);
   if (report && report->has_run) {
     postponed_.erase(id);
     VLOG(1) << "compacted the objects of " << id << " up to offset " << report->clean_end << ": "
@@ -128,7 +130,8 @@ void RemoteCompactor::Ended(const Result<CompactionReport>& report) {
     Postpone(id, Pause() * kPausesBeforeRetry);
   } else {
     LOG(ERROR) << "cannot compact the objects of " << id << ": " << report.error();
-    parts_.failures.insert_or_assign(id, report.error().While("compacting in the bucket"));
+    parts_.status.compaction_failures.insert_or_assign(
+        id, report.error().While("compacting in the bucket"));
     Postpone(id, Pause() * kPausesAfterDamage);
   }
 }

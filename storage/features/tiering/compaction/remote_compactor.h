@@ -40,8 +40,7 @@ class RemoteCompactor {
     // Nothing for any other partition, and while the cluster may not write to the bucket.
     std::function<std::optional<Led>(const PartitionId&)> find;
     RemoteLogWriter& writer;
-    // It lists there the partitions that it cannot compact although the bucket works.
-    std::map<PartitionId, Error>& failures;
+    Status& status;
     size_t map_bytes = 0;
     // It merges objects up to this size.
     int64_t object_bytes = kObjectBytesMax;

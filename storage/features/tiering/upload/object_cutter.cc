@@ -106,6 +106,9 @@ host::Task<Result<log::Producers>> ProducersAtStart(UploadServices& services,
     LOG(ERROR) << "the producer state of " << services.NameOf(request.partition)
                << " in the bucket is lost, so later objects know only the producers that write "
                << "again: " << loaded.error();
+    if (const auto& report = services.env.status.damage_found) {
+      report({request.partition, request.remote.end - 1, request.remote.end, loaded.error()});
+    }
   }
   const log::Log* log = request.log();
   if (log == nullptr) co_return NotLeading();
