@@ -380,7 +380,7 @@ TEST_F(RemoteCompactionTest, ReportsACorruptObjectForRepair) {
   Settle();
   ASSERT_FALSE(reported_.empty());
   EXPECT_EQ(reported_.front().start, Offset(2));
-  EXPECT_EQ(reported_.front().end, Offset(4));
+  EXPECT_EQ(reported_.front().end, Offset(6));
 }
 
 TEST_F(RemoteCompactionTest, ListsAFailureWhileItLeadsAndUntilARunSucceeds) {

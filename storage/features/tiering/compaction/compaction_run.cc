@@ -19,7 +19,10 @@ namespace {
 
 using NextObject = Result<std::optional<ManifestEntry>>;
 
-void ReportIfDamaged(const CompactionJob& job, Offset start, Offset end, const Error& error) {
+// Damage seldom hits one object alone, and the next run may come after local retention. So all that
+// this run has not read is verified too.
+void ReportIfDamaged(const CompactionJob& job, Offset start, const Error& error) {
+  const Offset end = job.remote().end;
   if (error.is_missing_or_corrupt() && start < end)
     job.report({job.keys.partition, start, end, error});
 }
@@ -45,7 +48,7 @@ class ObjectWalk {
       if (next && *next) position_ = (*next)->end;
       if (next) co_return next;
       if (is_current || next.error().kind != Error::Kind::kNotFound) {
-        ReportIfDamaged(job_, position_, remote.end, next.error());
+        ReportIfDamaged(job_, position_, next.error());
         co_return next;
       }
       cursor_.reset();
@@ -129,7 +132,7 @@ host::Task<Result<std::optional<compaction::Cleanable>>> RemoteCompaction::Plan(
   const auto expired =
       co_await FindObject(LoaderFor(job_.scope.store(), job_.keys), root->manifest, has_expired);
   if (!expired) {
-    ReportIfDamaged(job_, remote_.start, remote_.end, expired.error());
+    ReportIfDamaged(job_, remote_.start, expired.error());
     co_return std::unexpected(expired.error());
   }
   if (!*expired) co_return std::nullopt;
@@ -200,7 +203,7 @@ host::Task<Result<DataObject>> RemoteCompaction::Read(ManifestEntry entry) {
   if (!object && entry.end <= job_.remote().start) {
     co_return Fail(Error::Kind::kUnavailable, "retention has overtaken the run");
   }
-  if (!object) ReportIfDamaged(job_, entry.base, entry.end, object.error());
+  if (!object) ReportIfDamaged(job_, entry.base, object.error());
   co_return object;
 }
 

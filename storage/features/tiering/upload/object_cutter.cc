@@ -107,7 +107,11 @@ host::Task<Result<log::Producers>> ProducersAtStart(UploadServices& services,
                << " in the bucket is lost, so later objects know only the producers that write "
                << "again: " << loaded.error();
     if (const auto& report = services.env.status.damage_found) {
-      report({request.partition, request.remote.end - 1, request.remote.end, loaded.error()});
+      // Earlier objects may be damaged too, and can be repaired while their records are on disk.
+      const log::Log* local = request.log();
+      const Offset start = std::clamp(local != nullptr ? local->start() : Offset::Max(),
+                                      request.remote.start, request.remote.end - 1);
+      report({request.partition, start, request.remote.end, loaded.error()});
     }
   }
   const log::Log* log = request.log();
