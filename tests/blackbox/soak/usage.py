@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Samples what processes and the bucket use, and finds what has kept growing."""
 
+import contextlib
 import re
 import threading
-from collections import defaultdict
+from collections import Counter, defaultdict
 from pathlib import Path
 from statistics import median
 
@@ -45,7 +46,10 @@ class Usage:
             print(f"{name} has jumped from {memory[-2]} KiB:")
             print((folder / "smaps_rollup").read_text(), flush=True)
         self._samples[name, "descriptors"].append(len(list((folder / "fd").iterdir())))
-        self._samples[name, "threads"].append(int(status["Threads"]))
+        threads = self._samples[name, "threads"]
+        if len(threads) % (10 * SAMPLES_PER_MINUTE) == 0:
+            print(f"{name}'s threads: {_threads_by_name(folder)}", flush=True)
+        threads.append(int(status["Threads"]))
 
     def report(self) -> list[str]:
         """Prints the medians of each quarter and of the last minute, and returns what has grown."""
@@ -73,6 +77,14 @@ def is_level(measure: str, samples: list[int]) -> bool:
     )
     ends_above_peak = median(samples[-SAMPLES_PER_MINUTE:]) - peak > allowed
     return not (has_grown or grows_steadily or ends_above_peak)
+
+
+def _threads_by_name(folder: Path) -> dict[str, int]:
+    names = []
+    for thread in (folder / "task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            names.append((thread / "comm").read_text().strip())
+    return dict(Counter(sorted(names)))
 
 
 def _quarters(samples: list[int]) -> list[list[int]]:
