@@ -33,17 +33,19 @@ void TrimWhenQuiet(int kept_bytes, Duration interval, const std::future<void>& s
   for (auto before = CpuTime(); stop.wait_for(interval) == std::future_status::timeout;
        before = CpuTime()) {
     if (CpuTime() - before > interval * kBusyCores) continue;
-    // malloc_trim leaves the top of a thread's arena alone. Only a call of free shrinks that, so
-    // the limit stays low for a while.
-    KeepInArenas(kGlibcKeptBytes);
-    FreeIdleIoBuffers();
-    malloc_trim(0);
-    stop.wait_for(interval / 10);
-    KeepInArenas(kept_bytes);
+    TrimHeap(kept_bytes, [&] { stop.wait_for(interval / 10); });
   }
 }
 
 }  // namespace
+
+void TrimHeap(int kept_bytes, const std::function<void()>& wait) {
+  KeepInArenas(kGlibcKeptBytes);
+  FreeIdleIoBuffers();
+  malloc_trim(0);
+  wait();
+  KeepInArenas(kept_bytes);
+}
 
 HeapTrimmer::HeapTrimmer(size_t kept_bytes, Duration interval) {
   const auto kept = static_cast<int>(kept_bytes);

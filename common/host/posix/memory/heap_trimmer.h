@@ -5,12 +5,17 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <future>
 #include <thread>
 
 #include "common/base/time.h"
 
 namespace weir::host {
+
+// Returns the free memory. The top of a thread's arena is returned only if a large block is freed
+// there during `wait`, because malloc_trim leaves it alone.
+void TrimHeap(int kept_bytes, const std::function<void()>& wait);
 
 // At most one in a process.
 class HeapTrimmer {

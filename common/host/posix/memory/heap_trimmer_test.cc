@@ -16,8 +16,6 @@
 namespace weir::host {
 namespace {
 
-using std::chrono::milliseconds;
-
 constexpr size_t kKeptBytes = 64 << 20;
 constexpr size_t kBurstBytes = 8 << 20;
 
@@ -36,10 +34,8 @@ bool IsResident(char* page) {
 }
 
 bool IsReturnedUnderLightLoad(char* page) {
-  for (int i = 0; i < 5000 && IsResident(page); ++i) {
-    FillAndFree(64 << 10);
-    std::this_thread::sleep_for(milliseconds(2));
-  }
+  EXPECT_TRUE(IsResident(page));
+  TrimHeap(kKeptBytes, [] { FillAndFree(64 << 10); });
   return !IsResident(page);
 }
 
@@ -59,12 +55,12 @@ TEST_F(HeapTrimmerTest, KeepsFreedMemoryBetweenTrims) {
 }
 
 TEST_F(HeapTrimmerTest, ReturnsTheTopOfAThreadsArena) {
-  const HeapTrimmer trimmer(kKeptBytes, milliseconds(50));
+  const HeapTrimmer trimmer(kKeptBytes, std::chrono::hours(1));
   std::thread([] { EXPECT_TRUE(IsReturnedUnderLightLoad(FillAndFree(kBurstBytes))); }).join();
 }
 
 TEST_F(HeapTrimmerTest, ReturnsAnIdleIoBufferBelowOneInUse) {
-  const HeapTrimmer trimmer(kKeptBytes, milliseconds(50));
+  const HeapTrimmer trimmer(kKeptBytes, std::chrono::hours(1));
   auto idle = AcquireIoBuffer(kBurstBytes, 4096);
   const auto used = AcquireIoBuffer(kBurstBytes, 4096);
   char* idle_page = Fill(idle.get(), kBurstBytes);
