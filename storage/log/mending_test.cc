@@ -130,7 +130,8 @@ class EvenLog : public LogFixture {
   static constexpr size_t kBatchBytes = 128;
   static constexpr size_t kMagic = 16;
 
-  EvenLog() : LogFixture({.index_interval_bytes = 4096}) {
+  explicit EvenLog(uint64_t index_interval_bytes = 4096)
+      : LogFixture({.index_interval_bytes = index_interval_bytes}) {
     Open();
     for (int64_t i = 0; i < 10; ++i) AppendAt(i);
     Close();
@@ -139,6 +140,7 @@ class EvenLog : public LogFixture {
     EXPECT_EQ(intact.size(), 10 * kBatchBytes);
   }
   std::string& file() { return *world.Find(std::string(kFolder) + "/00000000000000000000.log"); }
+  std::string Intact(size_t batch) const { return intact.substr(batch * kBatchBytes, kBatchBytes); }
   void Flip(size_t batch, size_t bit) {
     file()[(batch * kBatchBytes) + (bit / 8)] ^= static_cast<char>(1 << (bit % 8));
   }
@@ -150,7 +152,7 @@ class EvenLog : public LogFixture {
   void ExpectRepairedWithTimestamp(size_t batch, int64_t timestamp) {
     ASSERT_TRUE(
         Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); }));
-    const Bytes copy = Bytes::FromString(intact.substr(batch * kBatchBytes, kBatchBytes));
+    const Bytes copy = Bytes::FromString(Intact(batch));
     ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(copy, std::move(done)); }));
     for (int opening = 0; opening < 2; ++opening) {
       EXPECT_GE(log->SuffixFrom(Offset(0)).first.largest.ms, timestamp);
@@ -175,7 +177,7 @@ TEST(Mending, ACorruptHeaderNeverMakesAReadSkipOrMoveABatch) {
       const size_t from = variant & 2 ? 2 : 1;
       const auto read = t.Read(static_cast<int64_t>(from), variant & 4 ? 3 : 10, 1);
       if (read) {
-        ASSERT_EQ(read->view(), t.intact.substr(from * EvenLog::kBatchBytes, EvenLog::kBatchBytes));
+        ASSERT_EQ(read->view(), t.Intact(from));
         continue;
       }
       const auto damage = t.Wait<Result<std::optional<Damage>>>(
@@ -237,6 +239,27 @@ TEST(Mending, AllowsForTheTimestampOfABatchThatRecoveryCannotRead) {
   t.world.wall_now = {60};
   t.Open();
   t.ExpectRepairedWithTimestamp(10, 50);
+}
+
+TEST(Mending, ACorruptHeaderNeverMakesATruncationDropOrMoveAnEarlierBatch) {
+  constexpr int64_t kEnd = 7;
+  for (size_t bit = 0; bit < 8 * records::kHeaderBytes; ++bit) {
+    for (size_t corrupt : {0U, 2U, 4U, 5U, 6U, 7U}) {
+      SCOPED_TRACE(testing::Message() << "bit " << bit << " of batch " << corrupt);
+      EvenLog t(/*index_interval_bytes=*/200);
+      t.Flip(corrupt, bit);
+      ASSERT_TRUE(t.Truncate(kEnd));
+      const int64_t end = t.log->end().value();
+      ASSERT_LE(end, kEnd);
+      ASSERT_GE(end, static_cast<int64_t>(corrupt));
+      if (end == 0) continue;
+      ASSERT_EQ(t.file().size(), static_cast<size_t>(end) * EvenLog::kBatchBytes);
+      ASSERT_GE(t.log->SuffixFrom(Offset(0)).first.largest.ms, end - 1);
+      ASSERT_LE(t.log->SuffixFrom(Offset(0)).first.largest.ms, 9);
+      const auto last = t.Read(end - 1, end);
+      if (last) ASSERT_EQ(last->view(), t.Intact(static_cast<size_t>(end) - 1));
+    }
+  }
 }
 
 TEST(Mending, NoticesAFileFromBeforeItsCompaction) {

@@ -8,11 +8,20 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/log/scan.h"
+#include "storage/log/store/damage_search.h"
 
 namespace weir::log {
 
 using records::BatchHeader;
 using records::BatchRun;
+
+namespace {
+
+void WarnOfEarlyCut(const std::string& path, uint64_t position, const std::string& fault) {
+  LOG(WARNING) << path << " is damaged at position " << position << ", and cut there: " << fault;
+}
+
+}  // namespace
 
 host::Task<Result<void>> Cutter::Cut(Offset end) {
   if (end >= log_.ends.end) co_return Result<void>();
@@ -25,7 +34,8 @@ host::Task<Result<void>> Cutter::Cut(Offset end) {
   // Where all files are lost, there is nothing to cut.
   auto part = std::make_shared<Segment>(end);
   if (!segments.empty()) {
-    auto below = co_await PartBelow(segments.all()[index], end, &cut);
+    const SegmentPointer& segment = segments.all()[index];
+    auto below = co_await PartBelow(segment, end, segment->bytes(), &cut);
     if (!below) co_return std::unexpected(below.error());
     part = std::move(*below);
   }
@@ -55,7 +65,7 @@ void Cutter::EndAt(Offset end) {
 }
 
 host::Task<Result<SegmentPointer>> Cutter::PartBelow(SegmentPointer segment, Offset end,
-                                                     Offset* cut) {
+                                                     uint64_t limit, Offset* cut) {
   if (auto loaded = co_await files_.Load(segment); !loaded)
     co_return std::unexpected(loaded.error());
   auto part = std::make_shared<Segment>(*segment);
@@ -67,23 +77,42 @@ host::Task<Result<SegmentPointer>> Cutter::PartBelow(SegmentPointer segment, Off
   std::string path = log_.RecordsPath(segment->base());
   // The boundary is the front of the batch that holds `end`, or the end of what is whole.
   bool is_found = false;
-  auto scanned =
-      co_await Scan(*reader, path, from, segment->bytes(), BatchRun::Check::kHeaders,
-                    [&](const BatchHeader& header, uint64_t) -> std::string {
-                      if (header.end_offset() > end) {
-                        *cut = std::min(end, header.base_offset);
-                        is_found = true;
-                        return "the boundary";
-                      }
-                      std::string fault = OutOfPlace(header, fold.base, fold.end);
-                      if (!fault.empty()) return fault;
-                      fold.Add(header, log_.options.index_interval_bytes, part->indexes.get());
-                      return "";
-                    });
+  bool is_contiguous = true;
+  const std::optional<Offset> indexed = part->indexes->offsets.LastOf(from);
+  auto scanned = co_await Scan(
+      *reader, path, from, limit, BatchRun::Check::kHeaders,
+      [&](const BatchHeader& header, uint64_t position) -> std::string {
+        is_contiguous &= indexed && position == from ? header.last_offset() == *indexed
+                                                     : header.base_offset == fold.end;
+        if (header.end_offset() <= end) return OutOfPlace(header, fold.base, fold.end);
+        *cut = std::min(end, header.base_offset);
+        is_found = true;
+        return "the boundary";
+      },
+      [&](BatchHeader header, std::string_view batch) {
+        if (!records::ParseBatch(batch)) {
+          // The time index already accounts for the batch at which the scan begins.
+          const bool is_indexed = indexed && fold.bytes == from;
+          header.max_timestamp = is_indexed ? fold.largest : segment->file.fold.largest;
+        }
+        fold.Add(header, log_.options.index_interval_bytes, part->indexes.get());
+      });
   if (!scanned) co_return std::unexpected(scanned.error());
+  if (!is_found || !is_contiguous) {
+    // A corrupt header looks like a gap, and nothing would reveal it once the next batch is gone.
+    DamageSearch search(log_, files_, recovery_point_);
+    auto damages = co_await search.FindIn(segment, indexed.value_or(fold.base));
+    if (!damages) co_return std::unexpected(damages.error());
+    for (const Damage& damage : *damages) {
+      if (damage.position + damage.bytes <= from) continue;
+      if (damage.position > scanned->position || damage.position >= limit) break;
+      WarnOfEarlyCut(path, damage.position, damage.what);
+      *cut = std::min(end, damage.from);
+      co_return co_await PartBelow(segment, *cut, damage.position, cut);
+    }
+  }
   if (!scanned->fault.empty() && !is_found) {
-    LOG(WARNING) << path << " is damaged at position " << scanned->position
-                 << ", and cut there: " << scanned->fault;
+    WarnOfEarlyCut(path, scanned->position, scanned->fault);
     *cut = std::min(end, fold.end);
   }
   co_return std::move(part);

@@ -28,8 +28,9 @@ class Cutter {
 
  private:
   void EndAt(Offset end);
-  // The part of `segment` below `end`, and where it ends.
-  host::Task<Result<SegmentPointer>> PartBelow(SegmentPointer segment, Offset end, Offset* cut);
+  // The part of `segment` below `end` and the position `limit`, and where it ends.
+  host::Task<Result<SegmentPointer>> PartBelow(SegmentPointer segment, Offset end, uint64_t limit,
+                                               Offset* cut);
   host::Task<Result<void>> ClaimLess(SegmentPointer part, Offset cut);
   host::Task<Result<void>> CutFiles(size_t segment, SegmentPointer part);
   host::Task<Result<ProducerSnapshot>> FoldProducers(Offset cut, size_t segment, uint64_t position);

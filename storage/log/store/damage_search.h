@@ -22,6 +22,8 @@ class DamageSearch {
   // As in Log.
   host::Task<Result<Scrubbed>> Scrub(Offset from, size_t max_bytes);
   host::Task<Result<std::optional<Damage>>> Diagnose();
+  // All of it in the segment from `from` on, to the byte.
+  host::Task<Result<std::vector<Damage>>> FindIn(SegmentPointer segment, Offset from);
 
  private:
   struct OrderedEnd {
@@ -58,8 +60,6 @@ class DamageSearch {
   host::Task<Result<OrderedEnd>> ScanOrdered(SegmentPointer segment, FilePointer file,
                                              BatchOrder order, Span span, Offset beyond,
                                              size_t max_bytes);
-  // All of it in the segment from `from` on, to the byte.
-  host::Task<Result<std::vector<Damage>>> FindIn(SegmentPointer segment, Offset from);
   // The first whole batch behind a damaged one, as far as it can be found; or the segment's end.
   host::Task<Result<WholeBatch>> NextWhole(Looked looked, FilePointer file, uint64_t position,
                                            Offset least);
