@@ -241,6 +241,21 @@ TEST(Mending, AllowsForTheTimestampOfABatchThatRecoveryCannotRead) {
   t.ExpectRepairedWithTimestamp(10, 50);
 }
 
+TEST(Mending, RestoresAFutureTimestampThatRecoveryCannotRead) {
+  for (int64_t last : {21, 70}) {
+    EvenLog t;
+    for (int64_t timestamp : {int64_t{50}, int64_t{20}, last}) t.AppendAt(timestamp);
+    t.world.RunAll();
+    t.Crash();
+    t.intact = t.file();
+    t.Flip(10, 800);
+    t.world.wall_now = {30};
+    t.Open();
+    t.Upkeep(0);
+    t.ExpectRepairedWithTimestamp(10, 50);
+  }
+}
+
 TEST(Mending, ACorruptHeaderNeverMakesATruncationDropOrMoveAnEarlierBatch) {
   constexpr int64_t kEnd = 7;
   for (size_t bit = 0; bit < 8 * records::kHeaderBytes; ++bit) {

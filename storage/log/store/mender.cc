@@ -40,6 +40,19 @@ bool HasTransactionalRecords(const Bytes& batches) {
   return false;
 }
 
+// Recovery cannot know the timestamps of corrupt batches, and may have assumed earlier ones.
+bool CoversTimestamps(const Segment& segment, const Bytes& batches) {
+  const TimeIndex& times = segment.indexes->times;
+  BatchRun run(batches, BatchRun::Check::kHeaders);
+  while (auto batch = run.Next().value_or(std::nullopt)) {
+    const records::BatchHeader& header = batch->header;
+    if (header.max_timestamp > segment.file.fold.largest ||
+        times.LastBefore(header.max_timestamp) > header.last_offset())
+      return false;
+  }
+  return true;
+}
+
 // [from, to) of one file to the end of another, which `*end` says.
 host::Task<Result<void>> CopyTo(FilePointer target, uint64_t* end, FilePointer source,
                                 uint64_t from, uint64_t to) {
@@ -111,6 +124,14 @@ host::Task<void> Mender::SaveDamages() {
 
 host::Task<Result<void>> Mender::Mend(Bytes batches) {
   co_await host::Yield(log_.host.strand);
+  bool needs_new_indexes = false;
+  const SegmentPointer closed = log_.damages.empty() ? nullptr : ClosedWith(log_.damages.first());
+  if (closed && !log_.turns.IsOver()) {
+    // A file that has vanished since its diagnosis is created again by the write.
+    auto loaded = co_await files_.Load(closed);
+    if (!loaded && loaded.error().kind != Error::Kind::kNotFound) co_return loaded;
+    needs_new_indexes = loaded && !CoversTimestamps(*closed, batches);
+  }
   co_await log_.turns.BeforeArranging();
   if (log_.turns.IsOver()) co_return log_.Over();
   auto end = EndOfMending(batches);
@@ -121,7 +142,8 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   // evidence of that by itself.
   const bool differs = !fits && (!batches.empty() || recovery_point_.has_gaps_marker());
   const bool is_gathering = gathered_ && gathered_->damage == damage;
-  if ((log_.options.compacted || differs || is_gathering) && ClosedWith(damage)) {
+  if ((log_.options.compacted || differs || is_gathering || needs_new_indexes) &&
+      ClosedWith(damage)) {
     co_return co_await Gather(std::move(batches), *end);
   }
   if (!fits) {

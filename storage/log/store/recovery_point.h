@@ -67,9 +67,9 @@ class RecoveryPoint {
   // The producers as a snapshot has them, and its offset: the last one up to `cut` that is whole.
   host::Task<Result<std::pair<ProducerSnapshot, Offset>>> SnapshotBefore(Offset cut);
   bool has_gaps_marker() const { return has_gaps_marker_; }
+  bool IsCurrent() const;
 
  private:
-  bool IsCurrent() const;
   host::Task<void> Loop();
   host::Task<Result<void>> Advance(Mark mark);
   host::Task<Result<void>> EnsureTopicId();

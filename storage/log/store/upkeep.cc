@@ -61,7 +61,11 @@ host::Task<Result<void>> Upkeep::Retain(Offset limit, std::optional<WallTime> no
   const RetentionRules& rules = log_.options.retention;
   limit = std::min(limit, log_.ends.written);
   // What is written is not compacted: the last records of a log at rest would wait for ever.
-  if (log_.options.compacted && appender_.Rests() && appender_.IsOverdue()) {
+  const bool is_overdue = log_.options.compacted && appender_.IsOverdue();
+  // Recovery closes a corrupt segment, and a repair can rewrite it only below the recovery point.
+  const bool blocks_repair =
+      !log_.damages.empty() && !log_.segments.has_active() && !recovery_point_.IsCurrent();
+  if ((is_overdue || blocks_repair) && appender_.Rests()) {
     if (auto closed = co_await appender_.CloseActive(); !closed) co_return closed;
   }
   RetentionPlan plan = deleter_.PlanOf(rules, log_.ends.start, limit, now);
