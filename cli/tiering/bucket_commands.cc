@@ -145,7 +145,7 @@ host::Task<client::Outcome<admin::v1::DiscardLostRecordsResponse>> AskToDiscard(
 int ConfirmDiscard(const Common& common, const std::string& topic,
                    const admin::v1::DiscardLostRecordsResponse& lost) {
   const std::string records = std::to_string(lost.record_count()) + " records of " + topic;
-  std::cerr << "weir: this gives up " << records << ", which no available replica has\n";
+  std::cerr << "weir: this gives up at most " << records << ", which no available replica has\n";
   if (!lost.unavailable_nodes().empty()) {
     std::cerr << "weir: these nodes could not be asked, and may have them: "
               << TextOf(ListOf(lost.unavailable_nodes())) << '\n';

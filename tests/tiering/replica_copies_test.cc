@@ -234,6 +234,28 @@ TEST_F(RepairTest, GivesUpOnlyTheObjectThatWasLostWithTheManifest) {
   EXPECT_EQ(Consume("a"), values);
 }
 
+TEST_F(RepairTest, DiscardsOnlyTheCorruptBlockOfAnObject) {
+  Configure("cluster", {{"weir.remote.loss.window.ms", "60000"}});
+  CreateTopic("a", {{"internal.segment.bytes", "16777216"}, {"local.retention.ms", "1"}});
+  AwaitActive("a");
+  for (const char letter : {'a', 'b', 'c'}) {
+    records::BatchBuilder builder;
+    builder.Add(WallNow(), "key", std::string(kBlockBytes / 2, letter));
+    AppendAtLeader("a", builder.Build());
+  }
+  ASSERT_TRUE(Await([&] { return std::min(StartOn(Leader()), StartOn(Follower())) == Offset(3); },
+                    seconds(120)));
+  const ManifestEntry object = ObjectsOf("a").front();
+  ASSERT_EQ(ContentOf("a", object).index.blocks.size(), 3U);
+  bucket_->Corrupt(KeyOf(KeysOf("a"), object), kBlockBytes * 3 / 4);
+  Scrub();
+  Discard(false);
+  AwaitRepaired();
+  std::string letters;
+  for (const std::string& value : Consume("a")) letters += value.front();
+  EXPECT_EQ(letters, "ac");
+}
+
 TEST_F(RepairTest, DiscardsNothingThatAnUnlistedObjectHas) {
   CreateTopic("a");
   const Values values = Upload(40);

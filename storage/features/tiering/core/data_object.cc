@@ -215,6 +215,29 @@ Result<DataObject> DecodeObject(const ManifestEntry& entry, const Bytes& content
   return DataObject{content.Slice(0, batch_bytes), std::move(*index), std::move(*producers)};
 }
 
+std::vector<DataObject> IntactParts(const ManifestEntry& entry, const Bytes& content) {
+  const size_t batch_bytes = std::min(static_cast<size_t>(entry.bytes), content.size());
+  const auto index = DecodeIndex(entry, content.view().substr(batch_bytes, entry.index_bytes));
+  if (!index) return {};
+  const auto is_intact = [&](const Block& block) {
+    return block.Verify(content.view().substr(block.position, block.bytes)).has_value();
+  };
+  const std::vector<Block>& blocks = index->blocks;
+  std::vector<DataObject> parts;
+  for (auto first = std::ranges::find_if(blocks, is_intact); first != blocks.end();) {
+    const auto corrupt = std::find_if_not(first + 1, blocks.end(), is_intact);
+    const bool is_last = corrupt == blocks.end();
+    DataObject& part = parts.emplace_back();
+    part.batches = content.Slice(first->position,
+                                 (is_last ? batch_bytes : corrupt->position) - first->position);
+    part.index.base = first == blocks.begin() ? entry.base : first->first;
+    part.index.end = is_last ? entry.end : corrupt->first;
+    part.index.aborted = index->aborted;
+    first = std::find_if(corrupt, blocks.end(), is_intact);
+  }
+  return parts;
+}
+
 Result<ManifestEntry> EntryOfObject(const Bytes& content, WallTime now) {
   std::string_view rest = content.view();
   while (const auto header = records::ParseBatch(rest)) rest.remove_prefix(header->size());

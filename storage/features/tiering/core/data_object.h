@@ -106,6 +106,10 @@ struct DataObject {
 // Verifies all of an object, including each block.
 Result<DataObject> DecodeObject(const ManifestEntry& entry, const Bytes& content);
 
+// The runs of intact blocks in a damaged object, in order and without producer state. There are
+// none without the index, which alone knows the aborted transactions.
+std::vector<DataObject> IntactParts(const ManifestEntry& entry, const Bytes& content);
+
 // A new object with the batches that end in (start, end]. `producers` is the state at `end`.
 Result<BuiltObject> SliceObject(const DataObject& object, Offset start, Offset end,
                                 const log::Producers& producers, WallTime created_at);

@@ -61,6 +61,8 @@ class ObjectRepair {
   host::Task<Result<void>> Commit(Replacement replacement);
   host::Task<Result<void>> Upload(Replacement& replacement, std::optional<Holder> holder);
   host::Task<Result<void>> Salvage(Replacement& replacement, OffsetRange lost);
+  host::Task<Result<Offset>> KeepIntactPart(Replacement& replacement, OffsetRange& lost);
+  host::Task<Result<void>> TakeUnlisted(Replacement& replacement, OffsetRange lost);
   host::Task<Result<void>> Put(NewObject object, Offset end, Replacement& replacement);
   host::Task<Result<void>> PutBuilt(BuiltObject built, Replacement& replacement);
 
@@ -157,8 +159,9 @@ host::Task<Result<Offset>> ObjectRepair::Repair(FailedEntry damage) {
   } else if (is_whole) {
     LOG(WARNING) << key << " was damaged, and its records are uploaded again from a replica";
   } else {
-    LOG(ERROR) << "offsets " << lost.start << " to " << lost.end - 1 << " of " << job_.partition
-               << " are discarded, as an operator has requested";
+    LOG(ERROR)
+        << "offsets " << lost.start << " to " << lost.end - 1 << " of " << job_.partition
+        << " are discarded unless they are intact in the bucket, as an operator has requested";
   }
   co_return entry.end;
 }
@@ -298,9 +301,47 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
   co_return co_await Put(*std::move(object), entry.end, replacement);
 }
 
+host::Task<Result<void>> ObjectRepair::Salvage(Replacement& replacement, OffsetRange lost) {
+  while (lost.start < lost.end) {
+    const Result<Offset> next = co_await KeepIntactPart(replacement, lost);
+    if (!next) co_return std::unexpected(next.error());
+    CO_RETURN_IF_ERROR(co_await TakeUnlisted(replacement, {lost.start, *next}));
+    lost.start = *next;
+  }
+  co_return Result<void>();
+}
+
+// Copies the damaged object's intact blocks at the start of `lost`, and removes them from it.
+// Returns where the next intact ones begin. Each call downloads the object, so that only one is in
+// memory.
+host::Task<Result<Offset>> ObjectRepair::KeepIntactPart(Replacement& replacement,
+                                                        OffsetRange& lost) {
+  const ManifestEntry entry = replacement.replaced.front();
+  if (entry.is_page()) co_return lost.end;
+  const host::Host host = services_.scope.host();
+  const auto content = co_await ReadWholeObject(*host.objects, keys_, entry);
+  if (!content && content.error().is_missing_or_corrupt()) co_return lost.end;
+  if (!content) co_return std::unexpected(content.error());
+  const auto parts =
+      co_await host::Computed(host.work, [&] { return IntactParts(entry, *content); });
+  for (const DataObject& part : parts) {
+    const Offset end = std::min(part.index.end, lost.end);
+    if (end <= lost.start) continue;
+    if (part.index.base > lost.start) co_return std::min(part.index.base, lost.end);
+    const partition::Partition* leader = services_.Leader(job_.partition);
+    if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
+    auto kept = SliceObject(part, lost.start, end, leader->log()->producers().Before(end),
+                            entry.created_at);
+    if (!kept) co_return std::unexpected(kept.error());
+    CO_RETURN_IF_ERROR(co_await PutBuilt(*std::move(kept), replacement));
+    lost.start = end;
+  }
+  co_return lost.end;
+}
+
 // Objects that no manifest lists may have the records, also from before or after a compaction. They
 // are better than nothing, but only an operator can decide to do without the original.
-host::Task<Result<void>> ObjectRepair::Salvage(Replacement& replacement, OffsetRange lost) {
+host::Task<Result<void>> ObjectRepair::TakeUnlisted(Replacement& replacement, OffsetRange lost) {
   for (Offset next = lost.start; next < lost.end; next = replacement.objects.back().end) {
     const partition::Partition* leader = services_.Leader(job_.partition);
     if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
