@@ -266,8 +266,7 @@ TEST(Mending, ACorruptHeaderNeverMakesATruncationDropOrMoveAnEarlierBatch) {
       ASSERT_TRUE(t.Truncate(kEnd));
       const int64_t end = t.log->end().value();
       ASSERT_LE(end, kEnd);
-      ASSERT_GE(end, static_cast<int64_t>(corrupt));
-      if (end == 0) continue;
+      ASSERT_GE(end, corrupt == 6 ? 6 : kEnd);
       ASSERT_EQ(t.file().size(), static_cast<size_t>(end) * EvenLog::kBatchBytes);
       ASSERT_GE(t.log->SuffixFrom(Offset(0)).first.largest.ms, end - 1);
       ASSERT_LE(t.log->SuffixFrom(Offset(0)).first.largest.ms, 9);

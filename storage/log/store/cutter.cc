@@ -17,8 +17,33 @@ using records::BatchRun;
 
 namespace {
 
-void WarnOfEarlyCut(const std::string& path, uint64_t position, const std::string& fault) {
-  LOG(WARNING) << path << " is damaged at position " << position << ", and cut there: " << fault;
+struct BatchVisitor {
+  EachBatch each;
+  TakenBatch taken;
+  std::function<void(const Damage&)> skipped;
+};
+
+// As Scan, but it passes over the file's diagnosed damage.
+host::Task<Result<ScanEnd>> ScanAround(FilePointer file, std::string path, uint64_t from,
+                                       uint64_t to, std::vector<Damage> damages,
+                                       BatchVisitor visitor) {
+  const auto scan_to = [&](uint64_t end) {
+    return Scan(file, path, from, end, BatchRun::Check::kHeaders, visitor.each, visitor.taken);
+  };
+  for (const Damage& damage : damages) {
+    if (damage.file != path || damage.position + damage.bytes <= from) continue;
+    auto scanned = co_await scan_to(damage.position);
+    if (!scanned || !scanned->fault.empty()) co_return scanned;
+    visitor.skipped(damage);
+    from = damage.position + damage.bytes;
+  }
+  co_return co_await scan_to(to);
+}
+
+bool IsDamaged(const std::vector<Damage>& damages, uint64_t position) {
+  return std::ranges::any_of(damages, [&](const Damage& damage) {
+    return damage.position <= position && position < damage.position + damage.bytes;
+  });
 }
 
 }  // namespace
@@ -30,20 +55,19 @@ host::Task<Result<void>> Cutter::Cut(Offset end) {
   recovery_point_.DropMark();
   const Segments& segments = log_.segments;
   const size_t index = segments.empty() ? 0 : segments.IndexOf(end);
-  Offset cut = end;
   // Where all files are lost, there is nothing to cut.
-  auto part = std::make_shared<Segment>(end);
-  if (!segments.empty()) {
-    const SegmentPointer& segment = segments.all()[index];
-    auto below = co_await PartBelow(segment, end, segment->bytes(), &cut);
-    if (!below) co_return std::unexpected(below.error());
-    part = std::move(*below);
-  }
+  Result<Part> kept = Part{.segment = std::make_shared<Segment>(end), .end = end};
+  if (!segments.empty()) kept = co_await VerifiedPartBelow(segments.all()[index], end);
+  if (!kept) co_return std::unexpected(kept.error());
+  LOG_IF(WARNING, kept->end < end && kept->unverified_from)
+      << log_.folder << " is cut at offset " << kept->end << ": no intact batch ends at " << end;
+  for (const Damage& damage : kept->damages) log_.Report(damage);
+  const SegmentPointer part = kept->segment;
   // Of a batch that the start divides, nothing is left.
-  cut = std::max(cut, log_.ends.start);
+  const Offset cut = std::max(kept->end, log_.ends.start);
   ProducerSnapshot writers{log_.folds.producers, log_.folds.transactions};
   if (writers.producers.changed_end() > cut || log_.transaction_indexes.Reaches(cut)) {
-    auto folded = co_await FoldProducers(cut, index, part->bytes());
+    auto folded = co_await FoldProducers(cut, index, *kept);
     if (!folded) co_return std::unexpected(folded.error());
     writers = std::move(*folded);
   }
@@ -64,57 +88,69 @@ void Cutter::EndAt(Offset end) {
   appender_.PlanFromFiles();
 }
 
-host::Task<Result<SegmentPointer>> Cutter::PartBelow(SegmentPointer segment, Offset end,
-                                                     uint64_t limit, Offset* cut) {
+// A corrupt header looks like a gap, and nothing would reveal it once the next batch is gone.
+host::Task<Result<Cutter::Part>> Cutter::VerifiedPartBelow(SegmentPointer segment, Offset end) {
+  auto part = co_await PartBelow(segment, end, {});
+  if (!part || !part->unverified_from) co_return part;
+  DamageSearch search(log_, files_, recovery_point_);
+  auto damages = co_await search.FindIn(segment, *part->unverified_from);
+  if (damages && damages->empty()) co_return part;
+  // The next scan may begin earlier.
+  if (damages) damages = co_await search.FindIn(segment, segment->base());
+  if (!damages) co_return std::unexpected(damages.error());
+  co_return co_await PartBelow(segment, end, *std::move(damages));
+}
+
+host::Task<Result<Cutter::Part>> Cutter::PartBelow(SegmentPointer segment, Offset end,
+                                                   std::vector<Damage> damages) {
   if (auto loaded = co_await files_.Load(segment); !loaded)
     co_return std::unexpected(loaded.error());
-  auto part = std::make_shared<Segment>(*segment);
-  part->indexes = std::make_shared<Indexes>(*segment->indexes);
+  uint64_t limit = segment->bytes();
+  for (; !damages.empty() && damages.back().to > end; damages.pop_back()) {
+    limit = damages.back().position;
+    end = std::min(end, damages.back().from);
+  }
+  Part part{.segment = std::make_shared<Segment>(*segment), .end = end, .damages = damages};
+  part.segment->indexes = std::make_shared<Indexes>(*segment->indexes);
   auto reader = co_await files_.Reader(segment);
   if (!reader) co_return std::unexpected(reader.error());
-  SegmentFold& fold = part->file.fold;
-  const uint64_t from = fold.Rewind(part->indexes->offsets.Floor(end), *part->indexes);
-  std::string path = log_.RecordsPath(segment->base());
+  SegmentFold& fold = part.segment->file.fold;
+  Indexes& indexes = *part.segment->indexes;
+  uint64_t from = fold.Rewind(indexes.offsets.Floor(end), indexes);
+  while (from > 0 && IsDamaged(damages, from)) from = fold.Rewind(from, indexes);
+  const std::optional<Offset> indexed = indexes.offsets.LastOf(from);
+  const WallTime largest = segment->file.fold.largest;
   // The boundary is the front of the batch that holds `end`, or the end of what is whole.
   bool is_found = false;
   bool is_contiguous = true;
-  const std::optional<Offset> indexed = part->indexes->offsets.LastOf(from);
-  auto scanned = co_await Scan(
-      *reader, path, from, limit, BatchRun::Check::kHeaders,
-      [&](const BatchHeader& header, uint64_t position) -> std::string {
-        is_contiguous &= indexed && position == from ? header.last_offset() == *indexed
-                                                     : header.base_offset == fold.end;
-        if (header.end_offset() <= end) return OutOfPlace(header, fold.base, fold.end);
-        *cut = std::min(end, header.base_offset);
-        is_found = true;
-        return "the boundary";
-      },
-      [&](BatchHeader header, std::string_view batch) {
-        if (!records::ParseBatch(batch)) {
-          // The time index already accounts for the batch at which the scan begins.
-          const bool is_indexed = indexed && fold.bytes == from;
-          header.max_timestamp = is_indexed ? fold.largest : segment->file.fold.largest;
-        }
-        fold.Add(header, log_.options.index_interval_bytes, part->indexes.get());
-      });
+  auto scanned = co_await ScanAround(
+      *reader, log_.RecordsPath(segment->base()), from, limit, std::move(damages),
+      {.each = [&](const BatchHeader& header, uint64_t position) -> std::string {
+         is_contiguous &= indexed && position == from ? header.last_offset() == *indexed
+                                                      : header.base_offset == fold.end;
+         if (header.end_offset() <= end) return OutOfPlace(header, fold.base, fold.end);
+         part.end = std::min(end, header.base_offset);
+         is_found = true;
+         return "the boundary";
+       },
+       .taken =
+           [&](BatchHeader header, std::string_view batch) {
+             // The time index already accounts for the batch at which the scan begins.
+             const WallTime assumed = indexed && fold.bytes == from ? fold.largest : largest;
+             if (!records::ParseBatch(batch)) header.max_timestamp = assumed;
+             fold.Add(header, log_.options.index_interval_bytes, &indexes);
+           },
+       .skipped =
+           [&](const Damage& damage) {
+             AssumeTimestamp(fold, damage.to, largest);
+             fold.bytes += damage.bytes;
+             fold.bytes_since_entry += damage.bytes;
+             fold.end = damage.to;
+           }});
   if (!scanned) co_return std::unexpected(scanned.error());
-  if (!is_found || !is_contiguous) {
-    // A corrupt header looks like a gap, and nothing would reveal it once the next batch is gone.
-    DamageSearch search(log_, files_, recovery_point_);
-    auto damages = co_await search.FindIn(segment, indexed.value_or(fold.base));
-    if (!damages) co_return std::unexpected(damages.error());
-    for (const Damage& damage : *damages) {
-      if (damage.position + damage.bytes <= from) continue;
-      if (damage.position > scanned->position || damage.position >= limit) break;
-      WarnOfEarlyCut(path, damage.position, damage.what);
-      *cut = std::min(end, damage.from);
-      co_return co_await PartBelow(segment, *cut, damage.position, cut);
-    }
-  }
-  if (!scanned->fault.empty() && !is_found) {
-    WarnOfEarlyCut(path, scanned->position, scanned->fault);
-    *cut = std::min(end, fold.end);
-  }
+  if (!is_found || !is_contiguous || part.end < end)
+    part.unverified_from = indexed.value_or(fold.base);
+  if (!is_found && !scanned->fault.empty()) part.end = std::min(end, fold.end);
   co_return std::move(part);
 }
 
@@ -195,9 +231,8 @@ host::Task<Result<void>> Cutter::RewindTransactionIndexes(Offset from, Offset en
                      " is missing or corrupt; the log is opened again to rebuild it");
 }
 
-// The producers of all that is below `cut`, which lies at `position` of the segment.
-host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t segment,
-                                                           uint64_t position) {
+// The producers of all that is below `cut`, which ends the part that is kept of the segment.
+host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t segment, Part kept) {
   auto snapshot = co_await recovery_point_.SnapshotBefore(cut);
   if (!snapshot) co_return std::unexpected(snapshot.error());
   auto& [writers, from] = *snapshot;
@@ -211,19 +246,21 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
     const uint64_t begin = at->base() < from ? at->indexes->offsets.Floor(from) : 0;
     auto reader = co_await files_.Reader(at);
     if (!reader) co_return std::unexpected(reader.error());
-    const uint64_t to = i == segment ? position : at->bytes();
+    const uint64_t to = i == segment ? kept.segment->bytes() : at->bytes();
     Offset next = at->base();
-    auto end = co_await Scan(
-        *reader, log_.RecordsPath(at->base()), std::min(begin, to), to, BatchRun::Check::kHeaders,
-        [&](const BatchHeader& header, uint64_t) -> std::string {
-          std::string fault = OutOfPlace(header, at->base(), next);
-          if (!fault.empty()) return fault;
-          next = header.end_offset();
-          return "";
-        },
-        [&](const BatchHeader& header, std::string_view batch) {
-          if (header.base_offset >= from) writers.Apply(header, batch);
-        });
+    auto end = co_await ScanAround(
+        *reader, log_.RecordsPath(at->base()), std::min(begin, to), to, kept.damages,
+        {.each = [&](const BatchHeader& header, uint64_t) -> std::string {
+           std::string fault = OutOfPlace(header, at->base(), next);
+           if (!fault.empty()) return fault;
+           next = header.end_offset();
+           return "";
+         },
+         .taken =
+             [&](const BatchHeader& header, std::string_view batch) {
+               if (header.base_offset >= from) writers.Apply(header, batch);
+             },
+         .skipped = [&](const Damage& damage) { writers.transactions.Miss(damage.from); }});
     if (!end) co_return std::unexpected(end.error());
     // What is damaged is no longer known; what follows it is.
     if (!end->fault.empty()) writers.transactions.Miss(next);

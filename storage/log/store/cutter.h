@@ -27,13 +27,23 @@ class Cutter {
   host::Task<Result<void>> CloseCleanly();
 
  private:
+  // What a truncation leaves of a segment.
+  struct Part {
+    SegmentPointer segment;
+    Offset end;
+    // They stay for a repair, because the batches behind them may be the last intact copies.
+    std::vector<Damage> damages;
+    // Set unless the offsets from there were consecutive, and a batch began at the requested one.
+    std::optional<Offset> unverified_from;
+  };
+
   void EndAt(Offset end);
-  // The part of `segment` below `end` and the position `limit`, and where it ends.
-  host::Task<Result<SegmentPointer>> PartBelow(SegmentPointer segment, Offset end, uint64_t limit,
-                                               Offset* cut);
+  host::Task<Result<Part>> VerifiedPartBelow(SegmentPointer segment, Offset end);
+  host::Task<Result<Part>> PartBelow(SegmentPointer segment, Offset end,
+                                     std::vector<Damage> damages);
   host::Task<Result<void>> ClaimLess(SegmentPointer part, Offset cut);
   host::Task<Result<void>> CutFiles(size_t segment, SegmentPointer part);
-  host::Task<Result<ProducerSnapshot>> FoldProducers(Offset cut, size_t segment, uint64_t position);
+  host::Task<Result<ProducerSnapshot>> FoldProducers(Offset cut, size_t segment, Part kept);
   host::Task<Result<void>> RewindTransactionIndexes(Offset from, Offset end);
   host::Task<Result<void>> RemoveLastSegment();
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/codec/reader.h"
 #include "common/host/sleep.h"
 #include "storage/log/scan.h"
 
@@ -220,16 +221,17 @@ host::Task<Result<DamageSearch::WholeBatch>> DamageSearch::NextWhole(Looked look
                                                                      FilePointer file,
                                                                      uint64_t position,
                                                                      Offset least) {
+  auto next = looked.indexes->offsets.PositionAfter(position);
   // Where only what a checksum covers is damaged, the length is still right.
   auto front = co_await ReadFile(file, position, records::kHeaderBytes);
   if (!front) co_return std::unexpected(front.error());
-  if (auto header = records::ParseHeader(front->view())) {
-    const uint64_t behind = position + header->size();
+  if (front->size() == records::kHeaderBytes) {
+    codec::Reader length(front->view().substr(sizeof(Offset)));
+    const uint64_t behind = position + records::kLengthCountsFrom + length.Fixed<uint32_t>();
     auto whole = co_await IsWholeAt(looked, file, behind, least);
     if (!whole) co_return std::unexpected(whole.error());
-    if (*whole) co_return WholeBatch{behind, **whole};
+    if (*whole && behind <= next.value_or(behind)) co_return WholeBatch{behind, **whole};
   }
-  auto next = looked.indexes->offsets.PositionAfter(position);
   while (next) {
     auto whole = co_await IsWholeAt(looked, file, *next, least);
     if (!whole) co_return std::unexpected(whole.error());
