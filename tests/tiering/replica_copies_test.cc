@@ -8,6 +8,8 @@
 #include "common/records/batch_builder.h"
 #include "common/records/marker.h"
 #include "proto/admin/tiering.pb.h"
+#include "storage/features/tiering/replicas/abort_markers.h"
+#include "storage/features/tiering/replicas/gap_batches.h"
 #include "tests/tiering/tiering_fixture.h"
 
 namespace weir::tier {
@@ -59,10 +61,10 @@ class ReplicaCopiesTest : public TieringTest {
     EXPECT_GT(StartOn(added), Offset(0));
     return added;
   }
-  void AppendTransactional() {
+  void AppendTransactional(ProducerId producer = kProducer) {
     records::BatchBuilder builder;
     builder.Add(WallNow(), "key", "aborted");
-    builder.SetProducer(kProducer, ProducerEpoch(0), 0);
+    builder.SetProducer(producer, ProducerEpoch(0), 0);
     builder.SetAttributes(records::kTransactionalBit);
     AppendAtLeader("a", builder.Build());
   }
@@ -305,22 +307,67 @@ TEST_F(RepairTest, AnOperatorGivesUpOnlyWhatNoReplicaHasOfACompactedTopic) {
   EXPECT_EQ(Consume("a"), values);
 }
 
-TEST_F(RepairTest, AnAbortedRecordStaysHiddenWhenItsMarkerIsLost) {
-  CreateTopic("a");
+TEST_F(RepairTest, TransactionsKeepTheirOutcomesWhenTheirMarkersAreDiscarded) {
+  CreateTopic("a", {{"min.insync.replicas", "1"}}, 1);
   AppendTransactional();
-  Produce("a", 12);
+  AppendTransactional(kProducer + 1);
+  Produce("a", 10);
   AppendAbort();
+  AppendAtLeader("a", records::BatchOf({{kProducer + 1, ProducerEpoch(0)}, true}, WallNow()));
   Upload(30);
   Offload(20);
-  ASSERT_TRUE((OffsetRange{ObjectsOf("a")[1].base, ObjectsOf("a")[1].end})
-                  .Contains({Offset(13), Offset(14)}));
-  Lose(1);
+  const ManifestEntry lost = Lose(1);
+  ASSERT_TRUE((OffsetRange{lost.base, lost.end}).Contains({Offset(12), Offset(14)}));
   Scrub();
   Discard(false);
   Configure("topics/a", {{"remote.storage.enable", "false"}});
   ASSERT_TRUE(Await([&] { return !RemoteLogOf("a").is_active; }));
-  EXPECT_THAT(Consume("a"), testing::Not(testing::Contains("aborted")));
-  EXPECT_EQ(StartOn(Leader()), Offset(0));
+  log::Transactions copied;
+  for (Offset next; next < lost.end;) {
+    std::optional<Result<Bytes>> read;
+    LeaderOf("a").settled_log()->Read(next, lost.end, 1,
+                                      [&](Result<Bytes> batch) { read = std::move(batch); });
+    ASSERT_TRUE(Await([&] { return read.has_value(); }));
+    const auto header = records::ParseBatch(read->value().view());
+    ASSERT_TRUE(header) << "no batch carries a reader from " << next << " to " << lost.end;
+    copied.Apply(*header, read->value().view().substr(records::kHeaderBytes));
+    next = header->end_offset();
+  }
+  EXPECT_THAT(copied.facts().open, testing::IsEmpty());
+  EXPECT_THAT(copied.facts().aborted,
+              testing::ElementsAre(testing::Field(&log::AbortedTransaction::producer, kProducer)));
+}
+
+TEST(GapBatches, SpendScarceOffsetsOnTheCommitsThatAreLost) {
+  DataObject before;
+  before.index.end = Offset(3);
+  for (const int64_t id : {0, 1, 2}) {
+    before.producers.Apply({.base_offset = Offset(id),
+                            .attributes = records::kTransactionalBit,
+                            .producer_id = ProducerId(id),
+                            .count = 1});
+  }
+  const auto marker = [](int64_t id, bool commits) {
+    return records::BatchOf({{ProducerId(id), ProducerEpoch(0)}, commits}, {1});
+  };
+  const DataObject next{
+      .batches = Join(Pieces{marker(0, true), marker(1, false), marker(1, true), marker(2, true)})};
+  const Bytes gap =
+      GapBatches(before, {Offset(3), Offset(4)}, LeaderEpoch(0), CommittingProducers(next));
+  const records::BatchHeader header = records::ParseBatch(gap.view()).value();
+  EXPECT_EQ(header.size(), gap.size());
+  EXPECT_EQ(header.producer_id, ProducerId(1));
+}
+
+TEST(AbortMarkers, EmptyAnAbortedBatchWhoseMarkerIsLost) {
+  records::BatchBuilder builder;
+  builder.Add({1}, "key", "aborted");
+  builder.SetProducer(ProducerId(1), ProducerEpoch(0), 0);
+  builder.SetAttributes(records::kTransactionalBit);
+  std::vector<log::AbortedTransaction> aborted{{ProducerId(1), Offset(0), Offset(5), Offset(6)}};
+  const Bytes kept = Join(AbortMarkers().WithoutUnmarked(builder.Build(), aborted));
+  EXPECT_EQ(records::ParseBatch(kept.view()).value().count, 0);
+  EXPECT_THAT(aborted, testing::IsEmpty());
 }
 
 class TurningOffTest : public ReplicaCopiesTest {

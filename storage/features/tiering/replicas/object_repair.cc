@@ -13,6 +13,7 @@
 #include "storage/features/tiering/objects/manifest_cursor.h"
 #include "storage/features/tiering/objects/manifest_rebuild.h"
 #include "storage/features/tiering/objects/object_sections.h"
+#include "storage/features/tiering/replicas/gap_batches.h"
 #include "storage/features/tiering/replicas/replica_reads.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 #include "storage/features/tiering/tasks/verified_object.h"
@@ -63,6 +64,9 @@ class ObjectRepair {
   host::Task<Result<void>> Salvage(Replacement& replacement, OffsetRange lost);
   host::Task<Result<Offset>> KeepIntactPart(Replacement& replacement, OffsetRange& lost);
   host::Task<Result<void>> TakeUnlisted(Replacement& replacement, OffsetRange lost);
+  host::Task<Result<void>> PutGap(Replacement& replacement, OffsetRange gap);
+  host::Task<Result<DataObject>> ReadPrevious(const Replacement& replacement);
+  host::Task<Result<DataObject>> ReadListed(Offset offset);
   host::Task<Result<void>> Put(NewObject object, Offset end, Replacement& replacement);
   host::Task<Result<void>> PutBuilt(BuiltObject built, Replacement& replacement);
 
@@ -318,6 +322,8 @@ host::Task<Result<Offset>> ObjectRepair::KeepIntactPart(Replacement& replacement
                                                         OffsetRange& lost) {
   const ManifestEntry entry = replacement.replaced.front();
   if (entry.is_page()) co_return lost.end;
+  auto previous = co_await ReadPrevious(replacement);
+  if (!previous) co_return std::unexpected(previous.error());
   const host::Host host = services_.scope.host();
   const auto content = co_await ReadWholeObject(*host.objects, keys_, entry);
   if (!content && content.error().is_missing_or_corrupt()) co_return lost.end;
@@ -328,10 +334,8 @@ host::Task<Result<Offset>> ObjectRepair::KeepIntactPart(Replacement& replacement
     const Offset end = std::min(part.index.end, lost.end);
     if (end <= lost.start) continue;
     if (part.index.base > lost.start) co_return std::min(part.index.base, lost.end);
-    const partition::Partition* leader = services_.Leader(job_.partition);
-    if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
-    auto kept = SliceObject(part, lost.start, end, leader->log()->producers().Before(end),
-                            entry.created_at);
+    ApplyBatches(part.batches, {lost.start, end}, previous->producers);
+    auto kept = SliceObject(part, lost.start, end, previous->producers, entry.created_at);
     if (!kept) co_return std::unexpected(kept.error());
     CO_RETURN_IF_ERROR(co_await PutBuilt(*std::move(kept), replacement));
     lost.start = end;
@@ -349,12 +353,58 @@ host::Task<Result<void>> ObjectRepair::TakeUnlisted(Replacement& replacement, Of
                                        leader->log()->producers().Before(lost.end));
     if (!found) co_return std::unexpected(found.error());
     BuiltObject& object = found->object.value();
-    const auto put = co_await (
-        object.content.empty() ? Put(NewObject(ObjectBuilder(next)), object.entry.end, replacement)
-                               : PutBuilt(std::move(object), replacement));
+    const auto put =
+        co_await (object.content.empty() ? PutGap(replacement, {next, object.entry.end})
+                                         : PutBuilt(std::move(object), replacement));
     if (!put) co_return put;
   }
   co_return Result<void>();
+}
+
+host::Task<Result<void>> ObjectRepair::PutGap(Replacement& replacement, OffsetRange gap) {
+  const auto previous = co_await ReadPrevious(replacement);
+  if (!previous) co_return std::unexpected(previous.error());
+  const auto next = co_await ReadListed(replacement.replaced.front().end);
+  if (!next && !next.error().is_missing_or_corrupt()) co_return std::unexpected(next.error());
+  const LeaderEpoch epoch = gap.end == remote().end
+                                ? remote().last_epoch
+                                : previous->index.epochs.latest().value_or(kNoLeaderEpoch);
+  NewObject object{ObjectBuilder(gap.start)};
+  if (epoch != kNoLeaderEpoch) {
+    const auto committing = CommittingProducers(next.value_or(DataObject()));
+    CO_RETURN_IF_ERROR(object.builder.Add(GapBatches(*previous, gap, epoch, committing)));
+  }
+  for (const log::AbortedTransaction& aborted : previous->index.aborted) {
+    if (aborted.marker >= gap.start) object.aborted_by_marker.emplace(aborted.marker, aborted);
+  }
+  co_return co_await Put(std::move(object), gap.end, replacement);
+}
+
+// The object that the replacement's next one follows, without its batches.
+host::Task<Result<DataObject>> ObjectRepair::ReadPrevious(const Replacement& replacement) {
+  auto object =
+      co_await (replacement.objects.empty() ? ReadListed(replacement.replaced.front().base - 1)
+                                            : ReadVerifiedObject(services_.scope.host(), keys_,
+                                                                 replacement.objects.back()));
+  if (!object) co_return object;
+  // The state of an object that was uploaded again may lack open transactions.
+  ApplyBatches(std::exchange(object->batches, {}), {Offset(0), Offset::Max()}, object->producers);
+  co_return object;
+}
+
+// Outside the remote log, it has only the leader's producer state.
+host::Task<Result<DataObject>> ObjectRepair::ReadListed(Offset offset) {
+  const metadata::RemoteLog log = remote();
+  if (offset >= log.start && offset < log.end) {
+    const auto entry =
+        co_await FindObject(LoaderFor(services_.scope.store(), keys_),
+                            DecodeRoot(log.root).value_or(Root()).manifest, EndsAbove(offset));
+    if (!entry) co_return std::unexpected(entry.error());
+    if (*entry) co_return co_await ReadVerifiedObject(services_.scope.host(), keys_, **entry);
+  }
+  const partition::Partition* leader = services_.Leader(job_.partition);
+  if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
+  co_return DataObject{.producers = leader->log()->producers().Before(offset + 1)};
 }
 
 host::Task<Result<void>> ObjectRepair::Put(NewObject object, Offset end, Replacement& replacement) {
