@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "common/records/marker.h"
 #include "storage/log/log_fixture.h"
 
 namespace weir::log {
@@ -273,6 +274,37 @@ TEST(Mending, ACorruptHeaderNeverMakesATruncationDropOrMoveAnEarlierBatch) {
       const auto last = t.Read(end - 1, end);
       if (last) ASSERT_EQ(last->view(), t.Intact(static_cast<size_t>(end) - 1));
     }
+  }
+}
+
+TEST(Mending, ACorruptMarkerLeavesTheTransactionsInDoubt) {
+  constexpr size_t kAttributes = 22;
+  for (const bool truncates : {false, true}) {
+    LogFixture t({.index_interval_bytes = 1});
+    t.Open();
+    size_t marker_position = 0;
+    for (int32_t i = 0; i < 4; ++i) {
+      records::BatchBuilder builder;
+      builder.Add({1}, std::nullopt, "value");
+      builder.SetProducer(ProducerId(1), ProducerEpoch(0), i);
+      builder.SetAttributes(records::kTransactionalBit);
+      const Bytes batch = builder.Build();
+      marker_position = batch.size();
+      ASSERT_TRUE(t.log->AppendAsLeader(batch, LeaderEpoch(1), Origin::kCoordinator, {0}));
+      ASSERT_TRUE(
+          t.log->AppendAsLeader(records::BatchOf({{ProducerId(1), ProducerEpoch(0)}, i == 0}, {1}),
+                                LeaderEpoch(1), Origin::kCoordinator, {0}));
+    }
+    t.world.RunAll();
+    t.Close();
+    (*t.world.Find(std::string(kFolder) +
+                   "/00000000000000000000.log"))[marker_position + kAttributes] ^=
+        records::kControlBit;
+    if (!truncates) t.Put(std::string(kFolder) + "/00000000000000000008.snapshot", "corrupt");
+    t.Open();
+    if (truncates) ASSERT_TRUE(t.Truncate(6));
+    EXPECT_EQ(t.log->transactions().StableEnd(Offset(6)), Offset(0)) << truncates;
+    EXPECT_EQ(t.log->damages().size(), 1U) << truncates;
   }
 }
 

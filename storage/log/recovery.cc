@@ -321,6 +321,7 @@ host::Task<Result<void>> Recovery::Refold(SegmentPointer segment) {
   auto records = co_await OpenFile(disk_, path, host::OpenMode::kRead);
   if (!records) co_return std::unexpected(records.error());
   Offset next = fold.base;
+  uint64_t position = 0;
   auto end = co_await Scan(
       *records, path, 0, fold.bytes, BatchRun::Check::kHeaders,
       [&](const BatchHeader& header, uint64_t) -> std::string {
@@ -338,7 +339,14 @@ host::Task<Result<void>> Recovery::Refold(SegmentPointer segment) {
         return "";
       },
       [&](const BatchHeader& header, std::string_view batch) {
-        if (header.base_offset >= producers_from_) found_.writers.Apply(header, batch);
+        position += batch.size();
+        if (header.base_offset < producers_from_) return;
+        const auto intact = records::ParseBatch(batch);
+        if (intact) return found_.writers.Apply(header, batch);
+        if (header.end_offset() <= found_.start) return;
+        found_.writers.transactions.Miss(header.base_offset);
+        AddDamage(DamageAt(path, position - batch.size(), header.base_offset, fold.end,
+                           intact.error().message));
       });
   if (!end) co_return std::unexpected(end.error());
   if (!end->fault.empty()) {

@@ -248,9 +248,11 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
     if (!reader) co_return std::unexpected(reader.error());
     const uint64_t to = i == segment ? kept.segment->bytes() : at->bytes();
     Offset next = at->base();
+    uint64_t position = 0;
     auto end = co_await ScanAround(
         *reader, log_.RecordsPath(at->base()), std::min(begin, to), to, kept.damages,
-        {.each = [&](const BatchHeader& header, uint64_t) -> std::string {
+        {.each = [&](const BatchHeader& header, uint64_t batch_position) -> std::string {
+           position = batch_position;
            std::string fault = OutOfPlace(header, at->base(), next);
            if (!fault.empty()) return fault;
            next = header.end_offset();
@@ -258,7 +260,14 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
          },
          .taken =
              [&](const BatchHeader& header, std::string_view batch) {
-               if (header.base_offset >= from) writers.Apply(header, batch);
+               if (header.base_offset < from) return;
+               const auto intact = records::ParseBatch(batch);
+               if (intact) return writers.Apply(header, batch);
+               if (header.end_offset() <= log_.ends.start) return;
+               writers.transactions.Miss(header.base_offset);
+               log_.Report(DamageAt(log_.RecordsPath(at->base()), position,
+                                    std::max(at->base(), log_.ends.start), at->end(),
+                                    intact.error().message));
              },
          .skipped = [&](const Damage& damage) { writers.transactions.Miss(damage.from); }});
     if (!end) co_return std::unexpected(end.error());
