@@ -71,6 +71,9 @@ class ReplicaCopiesTest : public TieringTest {
   void AppendAbort() {
     AppendAtLeader("a", records::BatchOf({{kProducer, ProducerEpoch(0)}, false}, WallNow()));
   }
+  void AppendCommit(ProducerId producer) {
+    AppendAtLeader("a", records::BatchOf({{producer, ProducerEpoch(0)}, true}, WallNow()));
+  }
   WallTime WallNow() { return cluster_.client_process().host().clock.WallNow(); }
 
   std::string Finding(const std::string& reason) {
@@ -120,6 +123,27 @@ class RepairTest : public ReplicaCopiesTest {
     if (!validate_only) *request.mutable_ranges() = Discard(true).ranges();
     return Call<admin::v1::DiscardLostRecordsResponse>(cluster_.admin(),
                                                        "Tiering/DiscardLostRecords", request);
+  }
+  void CreateTopicWithLargeObjects() {
+    Configure("cluster", {{"weir.remote.loss.window.ms", "60000"}});
+    CreateTopic("a", {{"internal.segment.bytes", "16777216"}, {"local.retention.ms", "1"}});
+    AwaitActive("a");
+  }
+  void AppendBlock(char letter) {
+    records::BatchBuilder builder;
+    builder.Add(WallNow(), "key", std::string(kBlockBytes / 2, letter));
+    AppendAtLeader("a", builder.Build());
+  }
+  void DiscardSecondBlock() {
+    const Offset end = LeaderOf("a").high_watermark();
+    ASSERT_TRUE(Await([&] { return std::min(StartOn(Leader()), StartOn(Follower())) == end; },
+                      seconds(120)));
+    const ManifestEntry object = ObjectsOf("a").front();
+    ASSERT_EQ(ContentOf("a", object).index.blocks.size(), 3U);
+    bucket_->Corrupt(KeyOf(KeysOf("a"), object), kBlockBytes * 3 / 4);
+    Scrub();
+    Discard(false);
+    AwaitRepaired();
   }
 };
 
@@ -237,22 +261,9 @@ TEST_F(RepairTest, GivesUpOnlyTheObjectThatWasLostWithTheManifest) {
 }
 
 TEST_F(RepairTest, DiscardsOnlyTheCorruptBlockOfAnObject) {
-  Configure("cluster", {{"weir.remote.loss.window.ms", "60000"}});
-  CreateTopic("a", {{"internal.segment.bytes", "16777216"}, {"local.retention.ms", "1"}});
-  AwaitActive("a");
-  for (const char letter : {'a', 'b', 'c'}) {
-    records::BatchBuilder builder;
-    builder.Add(WallNow(), "key", std::string(kBlockBytes / 2, letter));
-    AppendAtLeader("a", builder.Build());
-  }
-  ASSERT_TRUE(Await([&] { return std::min(StartOn(Leader()), StartOn(Follower())) == Offset(3); },
-                    seconds(120)));
-  const ManifestEntry object = ObjectsOf("a").front();
-  ASSERT_EQ(ContentOf("a", object).index.blocks.size(), 3U);
-  bucket_->Corrupt(KeyOf(KeysOf("a"), object), kBlockBytes * 3 / 4);
-  Scrub();
-  Discard(false);
-  AwaitRepaired();
+  CreateTopicWithLargeObjects();
+  for (const char letter : {'a', 'b', 'c'}) AppendBlock(letter);
+  DiscardSecondBlock();
   std::string letters;
   for (const std::string& value : Consume("a")) letters += value.front();
   EXPECT_EQ(letters, "ac");
@@ -313,7 +324,7 @@ TEST_F(RepairTest, TransactionsKeepTheirOutcomesWhenTheirMarkersAreDiscarded) {
   AppendTransactional(kProducer + 1);
   Produce("a", 10);
   AppendAbort();
-  AppendAtLeader("a", records::BatchOf({{kProducer + 1, ProducerEpoch(0)}, true}, WallNow()));
+  AppendCommit(kProducer + 1);
   Upload(30);
   Offload(20);
   const ManifestEntry lost = Lose(1);
@@ -336,6 +347,46 @@ TEST_F(RepairTest, TransactionsKeepTheirOutcomesWhenTheirMarkersAreDiscarded) {
   EXPECT_THAT(copied.facts().open, testing::IsEmpty());
   EXPECT_THAT(copied.facts().aborted,
               testing::ElementsAre(testing::Field(&log::AbortedTransaction::producer, kProducer)));
+}
+
+TEST_F(RepairTest, AnObjectThatIsUploadedAgainKeepsItsOpenTransactions) {
+  CreateTopic("a");
+  AppendTransactional();
+  Produce("a", 20);
+  AppendCommit(kProducer);
+  Upload(10);
+  const log::Producers before = ContentOf("a", ObjectsOf("a")[1]).producers;
+  ASSERT_TRUE(before.by_id().at(kProducer).is_in_transaction);
+  Lose(1);
+  Scrub();
+  AwaitRepaired();
+  EXPECT_EQ(ContentOf("a", ObjectsOf("a")[1]).producers, before);
+}
+
+TEST_F(RepairTest, ADiscardReportsAPreviousObjectThatIsLostToo) {
+  CreateTopic("a");
+  Upload(60);
+  Offload(30);
+  const ManifestEntry later = Lose(2);
+  Scrub();
+  RunFor(seconds(5));
+  const ManifestEntry earlier = Lose(1);
+  EXPECT_EQ(Discard(false).record_count(), 0);
+  EXPECT_EQ(Discard(false).record_count(), later.end - earlier.base);
+  AwaitRepaired();
+}
+
+TEST_F(RepairTest, ASmallDiscardedBlockGetsTheMarkerThatItHad) {
+  CreateTopicWithLargeObjects();
+  for (int i = 0; i < 5; ++i) AppendTransactional(kProducer + i);
+  AppendBlock('a');
+  AppendBlock('b');
+  AppendCommit(kProducer + 2);
+  AppendBlock('c');
+  for (const int i : {0, 1, 3, 4}) AppendCommit(kProducer + i);
+  DiscardSecondBlock();
+  const Bytes gap = ContentOf("a", ObjectsOf("a").at(1)).batches;
+  EXPECT_EQ(records::ParseBatch(gap.view()).value().producer_id, kProducer + 2);
 }
 
 TEST(GapBatches, SpendScarceOffsetsOnTheCommitsThatAreLost) {

@@ -38,6 +38,7 @@ struct Holder {
 // The batches of one new object.
 struct NewObject {
   ObjectBuilder builder;
+  log::Producers producers;
   std::map<Offset, log::AbortedTransaction> aborted_by_marker = {};
 };
 
@@ -67,6 +68,7 @@ class ObjectRepair {
   host::Task<Result<void>> PutGap(Replacement& replacement, OffsetRange gap);
   host::Task<Result<DataObject>> ReadPrevious(const Replacement& replacement);
   host::Task<Result<DataObject>> ReadListed(Offset offset);
+  Result<DataObject> LeaderStateAt(Offset end) const;
   host::Task<Result<void>> Put(NewObject object, Offset end, Replacement& replacement);
   host::Task<Result<void>> PutBuilt(BuiltObject built, Replacement& replacement);
 
@@ -81,6 +83,8 @@ class ObjectRepair {
   const RepairJob job_;
   const PartitionKeys keys_;
   RepairReport report_;
+  // CommittingProducers of the damaged object's intact parts, by their first offsets.
+  std::map<Offset, std::set<ProducerId>> committing_;
 };
 
 host::Task<Result<RepairReport>> ObjectRepair::Run() {
@@ -158,6 +162,7 @@ host::Task<Result<Offset>> ObjectRepair::Repair(FailedEntry damage) {
     LOG_IF(WARNING, !replaced) << "cannot replace " << key << " yet: " << replaced.error();
   }
   AddRange(replaced ? report_.discarded : report_.lost, lost, SIZE_MAX);
+  report_.damaged.erase(key);
   if (!replaced) {
     report_.damaged[key] = {job_.partition, entry.base, entry.end, damage.error};
   } else if (is_whole) {
@@ -283,7 +288,13 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
   if (!holder) co_return co_await Salvage(replacement, {entry.base, entry.end});
   const Offset held = holder->start > remote().start ? holder->start : entry.base;
   CO_RETURN_IF_ERROR(co_await Salvage(replacement, {entry.base, held}));
-  std::optional<NewObject> object(std::in_place, ObjectBuilder(held));
+  // The leader's state lacks the transactions that were open here, and have ended since.
+  auto previous = co_await ReadPrevious(replacement);
+  if (held < holder->start || (!previous && previous.error().is_missing_or_corrupt()))
+    previous = LeaderStateAt(holder->start);
+  if (!previous) co_return std::unexpected(previous.error());
+  std::optional<NewObject> object(std::in_place, ObjectBuilder(held),
+                                  std::move(previous->producers));
   ReplicaReader reader(services_, holder->node, job_.partition, holder->epoch,
                        {holder->start, entry.end});
   while (true) {
@@ -293,10 +304,10 @@ host::Task<Result<void>> ObjectRepair::Upload(Replacement& replacement,
     const int64_t bytes = object->builder.bytes();
     if (bytes > 0 && bytes + static_cast<int64_t>(read->batches.size()) > memory->bytes()) {
       const Offset end = object->builder.end();
-      NewObject full = std::exchange(*object, NewObject(ObjectBuilder(end)));
+      NewObject full = std::exchange(*object, NewObject(ObjectBuilder(end), object->producers));
       CO_RETURN_IF_ERROR(co_await Put(std::move(full), end, replacement));
     }
-    CO_RETURN_IF_ERROR(object->builder.Add(read->batches));
+    CO_RETURN_IF_ERROR(object->builder.Add(read->batches, &object->producers));
     for (const auto& each : read->aborted) object->aborted_by_marker.emplace(each.marker, each);
   }
   if (object->builder.end() > entry.end) {
@@ -333,7 +344,10 @@ host::Task<Result<Offset>> ObjectRepair::KeepIntactPart(Replacement& replacement
   for (const DataObject& part : parts) {
     const Offset end = std::min(part.index.end, lost.end);
     if (end <= lost.start) continue;
-    if (part.index.base > lost.start) co_return std::min(part.index.base, lost.end);
+    if (part.index.base > lost.start) {
+      committing_[part.index.base] = CommittingProducers(part);
+      co_return std::min(part.index.base, lost.end);
+    }
     ApplyBatches(part.batches, {lost.start, end}, previous->producers);
     auto kept = SliceObject(part, lost.start, end, previous->producers, entry.created_at);
     if (!kept) co_return std::unexpected(kept.error());
@@ -364,15 +378,33 @@ host::Task<Result<void>> ObjectRepair::TakeUnlisted(Replacement& replacement, Of
 host::Task<Result<void>> ObjectRepair::PutGap(Replacement& replacement, OffsetRange gap) {
   const auto previous = co_await ReadPrevious(replacement);
   if (!previous) co_return std::unexpected(previous.error());
-  const auto next = co_await ReadListed(replacement.replaced.front().end);
-  if (!next && !next.error().is_missing_or_corrupt()) co_return std::unexpected(next.error());
-  const LeaderEpoch epoch = gap.end == remote().end
-                                ? remote().last_epoch
-                                : previous->index.epochs.latest().value_or(kNoLeaderEpoch);
-  NewObject object{ObjectBuilder(gap.start)};
+  const ManifestEntry entry = replacement.replaced.front();
+  LeaderEpoch epoch = previous->index.epochs.latest().value_or(kNoLeaderEpoch);
+  std::set<ProducerId> committing = committing_[gap.end];
+  bool is_next_lost = false;
+  if (gap.end == entry.end) {
+    if (epoch == kNoLeaderEpoch || gap.end == remote().end) epoch = co_await EpochAfter(entry);
+    const auto next = co_await ReadListed(gap.end);
+    is_next_lost = !next && next.error().is_missing_or_corrupt();
+    if (!next && !is_next_lost) co_return std::unexpected(next.error());
+    if (next) committing = CommittingProducers(*next);
+  }
+  NewObject object{ObjectBuilder(gap.start), previous->producers};
   if (epoch != kNoLeaderEpoch) {
-    const auto committing = CommittingProducers(next.value_or(DataObject()));
-    CO_RETURN_IF_ERROR(object.builder.Add(GapBatches(*previous, gap, epoch, committing)));
+    CO_RETURN_IF_ERROR(
+        object.builder.Add(GapBatches(*previous, gap, epoch, committing), &object.producers));
+  }
+  // What finds no offset here stays open in the producer state, for the gap that follows.
+  for (const records::Marker& open : MarkersBeyond(previous->index, object.producers)) {
+    if (!open.commits || committing.contains(open.producer.id) || is_next_lost) continue;
+    co_return Fail(Error::Kind::kUnavailable,
+                   "the lost offsets cannot take a marker for each open transaction");
+  }
+  if (gap.end == remote().end) {
+    // Later uploads go on from this state, so it needs the sequences of the lost batches.
+    auto state = LeaderStateAt(gap.end);
+    if (!state) co_return std::unexpected(state.error());
+    object.producers = std::move(state->producers);
   }
   for (const log::AbortedTransaction& aborted : previous->index.aborted) {
     if (aborted.marker >= gap.start) object.aborted_by_marker.emplace(aborted.marker, aborted);
@@ -400,24 +432,32 @@ host::Task<Result<DataObject>> ObjectRepair::ReadListed(Offset offset) {
         co_await FindObject(LoaderFor(services_.scope.store(), keys_),
                             DecodeRoot(log.root).value_or(Root()).manifest, EndsAbove(offset));
     if (!entry) co_return std::unexpected(entry.error());
-    if (*entry) co_return co_await ReadVerifiedObject(services_.scope.host(), keys_, **entry);
+    if (*entry) {
+      auto object = co_await ReadVerifiedObject(services_.scope.host(), keys_, **entry);
+      if (!object && object.error().is_missing_or_corrupt()) {
+        report_.damaged[KeyOf(keys_, **entry)] = {job_.partition, (*entry)->base, (*entry)->end,
+                                                  object.error()};
+      }
+      co_return object;
+    }
   }
+  co_return LeaderStateAt(offset + 1);
+}
+
+Result<DataObject> ObjectRepair::LeaderStateAt(Offset end) const {
   const partition::Partition* leader = services_.Leader(job_.partition);
-  if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
-  co_return DataObject{.producers = leader->log()->producers().Before(offset + 1)};
+  if (leader == nullptr) return Fail(Error::Kind::kUnavailable, "this node no longer leads");
+  return DataObject{.producers = leader->log()->producers().Before(end)};
 }
 
 host::Task<Result<void>> ObjectRepair::Put(NewObject object, Offset end, Replacement& replacement) {
-  const partition::Partition* leader = services_.Leader(job_.partition);
-  if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
   std::vector<log::AbortedTransaction> aborted;
   for (const auto& [marker, each] : object.aborted_by_marker) aborted.push_back(each);
   // An object without timestamps expires by this time, so a repair must not renew it.
   WallTime created_at = replacement.replaced.front().retention_time();
   if (created_at == kNoTime) created_at = services_.env.host.clock.WallNow();
   BuiltObject built =
-      std::move(object.builder)
-          .Finish(end, std::move(aborted), leader->log()->producers().Before(end), created_at);
+      std::move(object.builder).Finish(end, std::move(aborted), object.producers, created_at);
   co_return co_await PutBuilt(std::move(built), replacement);
 }
 
