@@ -361,10 +361,10 @@ host::Task<Result<Offset>> ObjectRepair::KeepIntactPart(Replacement& replacement
 // are better than nothing, but only an operator can decide to do without the original.
 host::Task<Result<void>> ObjectRepair::TakeUnlisted(Replacement& replacement, OffsetRange lost) {
   for (Offset next = lost.start; next < lost.end; next = replacement.objects.back().end) {
-    const partition::Partition* leader = services_.Leader(job_.partition);
-    if (leader == nullptr) co_return Fail(Error::Kind::kUnavailable, "this node no longer leads");
+    auto state = LeaderStateAt(lost.end);
+    if (!state) co_return std::unexpected(state.error());
     auto found = co_await CutGapObject(services_.scope.host(), keys_, remote(), {next, lost.end},
-                                       leader->log()->producers().Before(lost.end));
+                                       std::move(state->producers));
     if (!found) co_return std::unexpected(found.error());
     BuiltObject& object = found->object.value();
     const auto put =
