@@ -173,7 +173,9 @@ void FeedPump::HasRead(Feed& feed, Result<Bytes> read) {
     return Pump(feed, *partition);
   }
   // What it needs is gone meanwhile, or cannot be read: it follows anew, and hears why.
-  if (!read) LOG(WARNING) << "cannot feed " << feed.name.partition << ": " << read.error();
+  if (!read) {
+    LOG_EVERY_T(WARNING, 10) << "cannot feed " << feed.name.partition << ": " << read.error();
+  }
   partition->feeds().Unfollow(feed.follower, &feed);
   feed.OnStopped();
 }
