@@ -61,10 +61,10 @@ class ReplicaCopiesTest : public TieringTest {
     EXPECT_GT(StartOn(added), Offset(0));
     return added;
   }
-  void AppendTransactional(ProducerId producer = kProducer) {
+  void AppendTransactional(ProducerId producer = kProducer, int32_t sequence = 0) {
     records::BatchBuilder builder;
     builder.Add(WallNow(), "key", "aborted");
-    builder.SetProducer(producer, ProducerEpoch(0), 0);
+    builder.SetProducer(producer, ProducerEpoch(0), sequence);
     builder.SetAttributes(records::kTransactionalBit);
     AppendAtLeader("a", builder.Build());
   }
@@ -129,9 +129,9 @@ class RepairTest : public ReplicaCopiesTest {
     CreateTopic("a", {{"internal.segment.bytes", "16777216"}, {"local.retention.ms", "1"}});
     AwaitActive("a");
   }
-  void AppendBlock(char letter) {
+  void AppendBlock(char letter, size_t bytes = kBlockBytes / 2) {
     records::BatchBuilder builder;
-    builder.Add(WallNow(), "key", std::string(kBlockBytes / 2, letter));
+    builder.Add(WallNow(), "key", std::string(bytes, letter));
     AppendAtLeader("a", builder.Build());
   }
   void DiscardSecondBlock() {
@@ -361,6 +361,57 @@ TEST_F(RepairTest, AnObjectThatIsUploadedAgainKeepsItsOpenTransactions) {
   Scrub();
   AwaitRepaired();
   EXPECT_EQ(ContentOf("a", ObjectsOf("a")[1]).producers, before);
+}
+
+TEST_F(RepairTest, AnObjectThatIsUploadedAgainKeepsTheBatchesThatMayBeRetried) {
+  CreateTopic("a");
+  for (const int32_t sequence : {0, 1}) {
+    AppendTransactional(kProducer, sequence);
+    Produce("a", 10);
+  }
+  Produce("a", 20);
+  AppendCommit(kProducer);
+  Upload(10);
+  const log::Producers before = ContentOf("a", ObjectsOf("a")[2]).producers;
+  Lose(2);
+  Scrub();
+  AwaitRepaired();
+  EXPECT_EQ(ContentOf("a", ObjectsOf("a")[2]).producers, before);
+}
+
+TEST_F(RepairTest, APartOfAnUnlistedObjectKeepsItsOpenTransactions) {
+  CreateTopic("a");
+  AppendTransactional();
+  Produce("a", 20);
+  AppendCommit(kProducer);
+  Upload(20);
+  Offload(20);
+  Configure("cluster", {{"weir.remote.loss.window.ms", "3600000"}});
+  PutMergedObject();
+  Lose(1);
+  Scrub();
+  Discard(false);
+  AwaitRepaired();
+  EXPECT_THAT(ContentOf("a", ObjectsOf("a")[1]).producers.by_id(),
+              testing::Contains(testing::Pair(
+                  kProducer, testing::Field(&log::Producers::Producer::is_in_transaction, true))));
+}
+
+TEST_F(RepairTest, ADiscardLeavesNoMarkerToAnObjectThatMayBePutBack) {
+  CreateTopic("a");
+  for (const int i : {0, 1}) AppendTransactional(kProducer + i);
+  for (const char letter : {'a', 'b', 'c'}) AppendBlock(letter, 3000);
+  for (const int i : {0, 1}) AppendCommit(kProducer + i);
+  Upload(40);
+  Offload(20);
+  const ManifestEntry small = Lose(1);
+  ASSERT_EQ(small.end - small.base, 1);
+  Scrub();
+  RunFor(seconds(5));
+  const ManifestEntry next = Lose(2);
+  EXPECT_EQ(Discard(false).record_count(), 0);
+  EXPECT_EQ(Discard(false).record_count(), next.end - small.base);
+  AwaitRepaired();
 }
 
 TEST_F(RepairTest, ADiscardReportsAPreviousObjectThatIsLostToo) {

@@ -21,6 +21,17 @@ void ApplyBatches(const Bytes& batches, OffsetRange range, log::Producers& produ
   }
 }
 
+void AddOpenTransactions(const Bytes& batches, log::Producers& producers) {
+  log::Producers folded;
+  ApplyBatches(batches, {Offset(0), Offset::Max()}, folded);
+  auto by_id = producers.by_id();
+  for (const auto& [id, producer] : folded.by_id()) {
+    if (producer.is_in_transaction && !by_id[id].is_in_transaction) by_id[id] = producer;
+  }
+  const Offset changed_end = std::max(producers.changed_end(), folded.changed_end());
+  producers = log::Producers::Restored(std::move(by_id), changed_end).value_or(producers);
+}
+
 std::set<ProducerId> CommittingProducers(const DataObject& object) {
   std::set<ProducerId> seen;
   std::set<ProducerId> committing;

@@ -13,6 +13,9 @@ namespace weir::tier {
 // Applies the batches that end in (range.start, range.end].
 void ApplyBatches(const Bytes& batches, OffsetRange range, log::Producers& producers);
 
+// Completes the state after `batches` with the transactions that they leave open.
+void AddOpenTransactions(const Bytes& batches, log::Producers& producers);
+
 // The producers whose first marker in or beyond the object is a commit.
 std::set<ProducerId> CommittingProducers(const DataObject& object);
 

@@ -41,7 +41,7 @@ class ReplacementUpload {
   host::Task<Result<void>> Salvage(OffsetRange lost);
   host::Task<Result<Offset>> KeepIntactPart(OffsetRange& lost);
   host::Task<Result<void>> TakeUnlisted(OffsetRange lost);
-  host::Task<Result<void>> PutGap(OffsetRange gap);
+  host::Task<Result<void>> PutGap(const DataObject& previous, OffsetRange gap);
   host::Task<Result<DataObject>> ReadPrevious();
   host::Task<Result<DataObject>> ReadListed(Offset offset);
   Result<DataObject> LeaderStateAt(Offset end) const;
@@ -135,40 +135,52 @@ host::Task<Result<Offset>> ReplacementUpload::KeepIntactPart(OffsetRange& lost) 
 // are better than nothing, but only an operator can decide to do without the original.
 host::Task<Result<void>> ReplacementUpload::TakeUnlisted(OffsetRange lost) {
   for (Offset next = lost.start; next < lost.end; next = objects_.back().end) {
-    auto state = LeaderStateAt(lost.end);
-    if (!state) co_return std::unexpected(state.error());
-    auto found = co_await CutGapObject(services_.scope.host(), keys_, remote(), {next, lost.end},
-                                       std::move(state->producers));
+    auto previous = co_await ReadPrevious();
+    if (!previous) co_return std::unexpected(previous.error());
+    OffsetRange gap{next, lost.end};
+    const auto found = co_await FindGapSource(services_.scope.host(), keys_,
+                                              DecodeRoot(remote().root).value_or(Root()), gap);
     if (!found) co_return std::unexpected(found.error());
-    BuiltObject& object = found->object.value();
-    const auto put = co_await (object.content.empty() ? PutGap({next, object.entry.end})
-                                                      : PutBuilt(std::move(object)));
-    if (!put) co_return put;
+    if (!*found) {
+      CO_RETURN_IF_ERROR(co_await PutGap(*previous, gap));
+      continue;
+    }
+    const ManifestEntry& entry = (*found)->entry;
+    const DataObject& source = (*found)->content;
+    gap.end = std::min(gap.end, entry.end);
+    ApplyBatches(source.batches, gap, previous->producers);
+    // The source's own state also knows the batches that compaction has removed.
+    const log::Producers& producers = gap.end == entry.end ? source.producers : previous->producers;
+    auto slice = co_await host::Computed(services_.scope.host().work, [&] {
+      return SliceObject(source, gap.start, gap.end, producers, entry.created_at);
+    });
+    if (!slice) co_return std::unexpected(slice.error());
+    CO_RETURN_IF_ERROR(co_await PutBuilt(*std::move(slice)));
   }
   co_return Result<void>();
 }
 
-host::Task<Result<void>> ReplacementUpload::PutGap(OffsetRange gap) {
-  const auto previous = co_await ReadPrevious();
-  if (!previous) co_return std::unexpected(previous.error());
-  LeaderEpoch epoch = previous->index.epochs.latest().value_or(kNoLeaderEpoch);
+host::Task<Result<void>> ReplacementUpload::PutGap(const DataObject& previous, OffsetRange gap) {
+  LeaderEpoch epoch = previous.index.epochs.latest().value_or(kNoLeaderEpoch);
   std::set<ProducerId> committing = committing_[gap.end];
   bool is_next_lost = false;
   if (gap.end == entry_.end) {
     if (epoch == kNoLeaderEpoch || gap.end == remote().end)
       epoch = co_await EpochAfter(services_, job_.partition, entry_);
     const auto next = co_await ReadListed(gap.end);
-    is_next_lost = !next && next.error().is_missing_or_corrupt();
-    if (!next && !is_next_lost) co_return std::unexpected(next.error());
+    if (!next && !next.error().is_missing_or_corrupt()) co_return std::unexpected(next.error());
+    // No gap follows if the object is put back, or begins with an intact block.
+    is_next_lost = !next && next.error().kind == Error::Kind::kNotFound &&
+                   Covers(job_.given_up, {gap.end, gap.end + 1});
     if (next) committing = CommittingProducers(*next);
   }
-  NewObject object{ObjectBuilder(gap.start), previous->producers};
+  NewObject object{ObjectBuilder(gap.start), previous.producers};
   if (epoch != kNoLeaderEpoch) {
     CO_RETURN_IF_ERROR(
-        object.builder.Add(GapBatches(*previous, gap, epoch, committing), &object.producers));
+        object.builder.Add(GapBatches(previous, gap, epoch, committing), &object.producers));
   }
   // What finds no offset here stays open in the producer state, for the gap that follows.
-  for (const records::Marker& open : MarkersBeyond(previous->index, object.producers)) {
+  for (const records::Marker& open : MarkersBeyond(previous.index, object.producers)) {
     if (!open.commits || committing.contains(open.producer.id) || is_next_lost) continue;
     co_return Fail(Error::Kind::kUnavailable,
                    "the lost offsets cannot take a marker for each open transaction");
@@ -179,7 +191,7 @@ host::Task<Result<void>> ReplacementUpload::PutGap(OffsetRange gap) {
     if (!state) co_return std::unexpected(state.error());
     object.producers = std::move(state->producers);
   }
-  for (const log::AbortedTransaction& aborted : previous->index.aborted) {
+  for (const log::AbortedTransaction& aborted : previous.index.aborted) {
     if (aborted.marker >= gap.start) object.aborted_by_marker.emplace(aborted.marker, aborted);
   }
   co_return co_await Put(std::move(object), gap.end);
@@ -192,7 +204,7 @@ host::Task<Result<DataObject>> ReplacementUpload::ReadPrevious() {
                               : ReadVerifiedObject(services_.scope.host(), keys_, objects_.back()));
   if (!object) co_return object;
   // The state of an object that was uploaded again may lack open transactions.
-  ApplyBatches(std::exchange(object->batches, {}), {Offset(0), Offset::Max()}, object->producers);
+  AddOpenTransactions(std::exchange(object->batches, {}), object->producers);
   co_return object;
 }
 

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
-#include "storage/features/tiering/objects/unlisted_objects.h"
 
 namespace weir::tier {
 namespace {
@@ -26,9 +25,22 @@ host::Task<FoundObject> ReadCovering(host::Host host, PartitionKeys keys, Root r
   co_return std::nullopt;
 }
 
-// Shortens `gap` to the next object if none has its first offset.
-host::Task<FoundObject> FindSource(host::Host host, PartitionKeys keys, Root root,
-                                   OffsetRange& gap) {
+Result<CutObject> CopyWithin(const UnlistedObject& source, OffsetRange gap,
+                             const log::Producers& after_gap) {
+  const Offset end = std::min(source.entry.end, gap.end);
+  CutObject cut;
+  cut.producers = std::make_shared<const log::Producers>(
+      end == source.entry.end ? source.content.producers : after_gap);
+  auto slice = SliceObject(source.content, gap.start, end, *cut.producers, source.entry.created_at);
+  if (!slice) return std::unexpected(slice.error());
+  cut.object = *std::move(slice);
+  return cut;
+}
+
+}  // namespace
+
+host::Task<FoundObject> FindGapSource(host::Host host, PartitionKeys keys, Root root,
+                                      OffsetRange& gap) {
   FoundObject object = co_await ReadCovering(host, keys, root, gap.start, gap.start);
   if (!object || *object) co_return object;
   const auto listed = co_await ListDataObjects(host, keys, root, std::nullopt);
@@ -46,26 +58,12 @@ host::Task<FoundObject> FindSource(host::Host host, PartitionKeys keys, Root roo
   co_return std::nullopt;
 }
 
-Result<CutObject> CopyWithin(const UnlistedObject& source, OffsetRange gap,
-                             const log::Producers& after_gap) {
-  const Offset end = std::min(source.entry.end, gap.end);
-  CutObject cut;
-  cut.producers = std::make_shared<const log::Producers>(
-      end == source.entry.end ? source.content.producers : after_gap);
-  auto slice = SliceObject(source.content, gap.start, end, *cut.producers, source.entry.created_at);
-  if (!slice) return std::unexpected(slice.error());
-  cut.object = *std::move(slice);
-  return cut;
-}
-
-}  // namespace
-
 host::Task<Result<CutObject>> CutGapObject(host::Host host, PartitionKeys keys,
                                            metadata::RemoteLog remote, OffsetRange gap,
                                            log::Producers after_gap) {
   FoundObject source;
   if (!PLANTED_BUG("tier: a gap is not looked for in the bucket")) {
-    source = co_await FindSource(host, keys, DecodeRoot(remote.root).value_or(Root()), gap);
+    source = co_await FindGapSource(host, keys, DecodeRoot(remote.root).value_or(Root()), gap);
   }
   if (!source) co_return std::unexpected(source.error());
   if (*source) {

@@ -7,9 +7,14 @@
 #include "common/host/task.h"
 #include "storage/features/tiering/core/offset_ranges.h"
 #include "storage/features/tiering/core/root.h"
+#include "storage/features/tiering/objects/unlisted_objects.h"
 #include "storage/features/tiering/upload/object_cutter.h"
 
 namespace weir::tier {
+
+// The object that has the gap's first offset. If none has, it shortens `gap` to the next object.
+host::Task<Result<std::optional<UnlistedObject>>> FindGapSource(host::Host host, PartitionKeys keys,
+                                                                Root root, OffsetRange& gap);
 
 // It is a copy, because the sweep takes the original for garbage. Up to the next offset that the
 // bucket has, it is a MissingEntry. `after_gap` is the producer state at the gap's end.
