@@ -188,12 +188,12 @@ host::Task<checker::DrainedPartition> Queue::AwaitDrained(PartitionIndex partiti
     auto log = co_await kafka::queues::ReadPartition(operator_, topic_, partition,
                                                      history.config.reads_committed);
     if (std::exchange(end, log.high_watermark) != log.high_watermark || !progress) continue;
-    if (IsCompacted(shape_)) DropSuperseded(log.messages);
     const auto parked = std::ranges::count_if(log.messages, [&](const auto& record) {
       return record.first >= progress->start_offset &&
              history.sent.at(*record.second.value).due > operator_.now() + std::chrono::hours(1);
     });
     if (progress->lag == parked) {
+      if (IsCompacted(shape_)) DropSuperseded(log.messages);
       co_return checker::DrainedPartition{std::move(log.messages), progress->start_offset, read_at};
     }
     awaited_ = name + " stays at offset " + std::to_string(progress->start_offset.value()) +
