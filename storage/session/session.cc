@@ -231,7 +231,8 @@ void Session::State::Register() {
   for (const DirectoryId& directory : config_.directories) {
     hello->add_directories(directory.ToBytes());
   }
-  for (LogIndex mark : config_.marks) hello->add_marks(mark.value());
+  // If another incarnation has registered meanwhile, the marks from the start would look outdated.
+  for (LogIndex mark : config_.marks) hello->add_marks(std::max(mark, mark_).value());
   for (const metadata::FeatureRange& feature : metadata::SupportedFeatures()) {
     *hello->add_features() = metadata::ToProto(feature);
   }

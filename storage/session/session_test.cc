@@ -17,6 +17,7 @@ struct Heartbeats : host::StreamEvents {
     node::v1::FromNode message;
     ASSERT_TRUE(edge::Decode(bytes, &message));
     if (message.has_heartbeat()) applied.push_back(message.heartbeat().applied_index());
+    if (message.has_register_()) registration = message.register_();
     node::v1::FromController response;
     response.mutable_entries();
     if (const auto stream = to_node.lock()) stream->Send(edge::Encode(response));
@@ -24,6 +25,7 @@ struct Heartbeats : host::StreamEvents {
   void OnEnd(host::CallStatus) override {}
 
   std::vector<int64_t> applied;
+  node::v1::Register registration;
   std::weak_ptr<host::Stream> to_node;
 };
 
@@ -68,8 +70,9 @@ class SessionTest : public testing::Test {
   std::shared_ptr<host::Stream> to_node_;
   int sessions_ = 0;
   ApplyingNode events_;
-  Session session_{
-      world_.AddProcess("node").host(), {.controllers = {"controller:9190"}}, &events_};
+  Session session_{world_.AddProcess("node").host(),
+                   {.controllers = {"controller:9190"}, .marks = {LogIndex(5)}},
+                   &events_};
 };
 
 TEST_F(SessionTest, ReportsTheLastOfManyEntriesSoonAndWithFewHeartbeats) {
@@ -94,6 +97,14 @@ TEST_F(SessionTest, EndsIfTheControllerIsStillSilentAfterAPauseOfTheNode) {
   PauseNode();
   world_.RunFor(std::chrono::milliseconds(800));
   EXPECT_EQ(sessions_, 2);
+}
+
+TEST_F(SessionTest, RegistersAgainWithTheMarkThatItHasReported) {
+  EXPECT_EQ(heartbeats_->registration.marks(0), 5);
+  session_.SetMark(LogIndex(9));
+  heartbeats_->to_node.reset();
+  world_.RunFor(std::chrono::seconds(3));
+  EXPECT_EQ(heartbeats_->registration.marks(0), 9);
 }
 
 }  // namespace
