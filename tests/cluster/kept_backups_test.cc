@@ -75,6 +75,22 @@ TEST_F(KeptBackups, AreAllCompleteWhileRecordsAreDeleted) {
   }
 }
 
+TEST_F(KeptBackups, AreDeletedEvenIfLaterListingsMissThem) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "10000"}});
+  old_->PassLossWindow();
+  const std::string key = bucket_->KeysContaining("/backups/" + BackupsOf(*old_).back().id()).at(0);
+  old_->cluster.world().RunFor(kLossWindow);
+  ASSERT_EQ(bucket_->objects().erase(key), 1U);
+  int deletions = 0;
+  bucket_->Intercept([&](const sim::BucketRequest& request) {
+    if (request.operation == sim::BucketOperation::kDelete && request.key == key) ++deletions;
+    return std::nullopt;
+  });
+  old_->cluster.world().RunFor(seconds(30));
+  bucket_->Intercept(nullptr);
+  EXPECT_EQ(deletions, 1);
+}
+
 TEST_F(KeptBackups, ReplaceANewestOneThatIsCorrupt) {
   old_->PassLossWindow();
   LoseOldCluster();

@@ -111,9 +111,15 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup w
   if (!kept) co_return std::unexpected(kept.error());
   round.kept =
       PLANTED_BUG("tiering: the sweep spares only the newest backup") ? round.image : kept->image;
-  for (const BackupName& name : *backups) {
-    if (!kept->Has(name)) round.older_backups.push_back(BackupKey(claim.origin, name));
-  }
+  NoteListed(*backups);
+  std::erase_if(listed_, [&](const BackupName& name) {
+    // A backup above the base may be missing from `kept` only because it is unlisted.
+    const bool has_expired = std::ranges::binary_search(*backups, name)
+                                 ? !kept->Has(name)
+                                 : name < kept->base.value_or(kept->first);
+    if (has_expired) round.older_backups.push_back(BackupKey(claim.origin, name));
+    return has_expired;
+  });
   std::erase_if(*backups, [&](const BackupName& name) { return !kept->Has(name); });
   Result<void> step;
   if (written.name.is_registered()) step = co_await AddOlderTails(scope, *kept, round);

@@ -22,6 +22,10 @@ BackupName OldestKept(std::span<const BackupName> backups, const BackupName& wri
 
 class BackupRetention {
  public:
+  // These are deleted when they expire, even if the listing at that time misses them.
+  void NoteListed(std::span<const BackupName> backups) {
+    listed_.insert(backups.begin(), backups.end());
+  }
   // Completes `round`, which has the image and the topics from before the backup `written`.
   host::Task<Result<void>> Plan(TaskScope& scope, WrittenBackup written, SweepRound& round);
 
@@ -29,6 +33,7 @@ class BackupRetention {
   host::Task<Result<void>> SpareDeletedTopics(TaskScope& scope, std::vector<BackupName> kept,
                                               SweepRound& round);
 
+  std::set<BackupName> listed_;
   // Of the kept backups that it has had to read.
   std::map<BackupName, std::set<TopicId>> topics_;
 };

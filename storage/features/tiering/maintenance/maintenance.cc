@@ -131,6 +131,7 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested)
   const metadata::BucketClaim claim = parts_.metadata.image().bucket;
   auto backups = co_await ListBackups(scope_.store(), claim.origin);
   if (!backups) co_return std::unexpected(backups.error());
+  retention_.NoteListed(*backups);
   if (!backups->empty()) {
     const BackupName& newest = backups->back();
     status().backed_up_at = newest.taken_at;
