@@ -308,6 +308,82 @@ TEST(Mending, ACorruptMarkerLeavesTheTransactionsInDoubt) {
   }
 }
 
+// The producer's only batch is corrupt when a truncation rebuilds the producer state.
+class MissedBatch : public LogFixture {
+ public:
+  explicit MissedBatch(int16_t attributes) : LogFixture({.index_interval_bytes = 1}) {
+    Open();
+    batch = BatchFrom(1, attributes);
+    for (const Bytes& each : {batch, BatchFrom(2, 0), BatchFrom(3, 0), BatchFrom(4, 0)})
+      EXPECT_TRUE(log->AppendAsLeader(each, LeaderEpoch(1), Origin::kCoordinator, {0}));
+    world.RunAll();
+    stored_ = Read(0, 1, 1).value();
+    Close();
+    Flip();
+    Open();
+    EXPECT_TRUE(Truncate(3));
+    EXPECT_TRUE(Append(BatchOf("for a new snapshot")));
+    world.RunAll();
+  }
+  void Flip() {
+    (*world.Find(std::string(kFolder) + "/00000000000000000000.log"))[batch.size() - 2] ^= 1;
+  }
+  void Repair() {
+    const auto damage =
+        Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); });
+    if (!damage.value()) return;
+    ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(stored_, std::move(done)); }));
+  }
+
+  Bytes batch;
+
+ private:
+  static Bytes BatchFrom(int64_t producer, int16_t attributes) {
+    records::BatchBuilder builder;
+    builder.Add({1}, std::nullopt, "value");
+    builder.SetProducer(ProducerId(producer), ProducerEpoch(0), 0);
+    builder.SetAttributes(attributes);
+    return builder.Build();
+  }
+
+  Bytes stored_;
+};
+
+TEST(Mending, ARetryOfARepairedBatchIsNotStoredAgain) {
+  MissedBatch t(0);
+  t.Close();
+  t.Open();
+  EXPECT_EQ(t.log->transactions().StableEnd(Offset(3)), Offset(3));
+  t.Repair();
+  ASSERT_FALSE(t.Append(t.batch));
+  t.Crash();
+  t.Open();
+  EXPECT_TRUE(t.Append(t.batch).value().duplicate);
+}
+
+TEST(Mending, AFileThatIsPutBackRestoresItsProducers) {
+  MissedBatch t(0);
+  t.Close();
+  t.Flip();
+  t.Open();
+  t.Repair();
+  t.Upkeep(3);
+  t.Open();
+  t.Repair();
+  t.Upkeep(3);
+  const auto retried = t.Append(t.batch);
+  EXPECT_TRUE(retried && retried->duplicate);
+}
+
+TEST(Mending, TheFirstTransactionOfALogStaysOpenAfterItsRepair) {
+  MissedBatch t(records::kTransactionalBit);
+  t.Repair();
+  EXPECT_EQ(t.log->transactions().StableEnd(Offset(3)), Offset(0));
+  t.Upkeep(3);
+  t.Open();
+  EXPECT_NE(t.log->transactions().OpenOf(ProducerId(1)), nullptr);
+}
+
 TEST(Mending, NoticesAFileFromBeforeItsCompaction) {
   for (bool is_read : {false, true}) {
     EvenLog t;

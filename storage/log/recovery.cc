@@ -235,6 +235,12 @@ host::Task<Result<void>> Recovery::LoadProducers() {
     }
     found_.writers = std::move(*producers);
     producers_from_ = end;
+    Transactions& transactions = found_.writers.transactions;
+    if (transactions.facts().unsure_from >= end) transactions.EndDoubt();
+    // A snapshot without transactions does not say whether it lacks the corrupt batches.
+    for (const Damage& damage : found_.damages) {
+      if (!transactions.has_any() && damage.from < end) transactions.Miss(damage.from);
+    }
     break;
   }
   if (most == recovery_point()) co_return Result<void>();

@@ -42,6 +42,12 @@ class Transactions {
   void Apply(const records::BatchHeader& header, std::string_view records);
   // Batches from `from` on are passed over.
   void Miss(Offset from);
+  // What was passed over is no longer in the log.
+  void EndDoubt() { facts_.unsure_from = Offset::Max(); }
+  // The log may have transactions in batches that were never folded.
+  void AssumeAny() {
+    if (!has_any()) facts_.changed_end = Offset(1);
+  }
   // Nothing is asked any more of what is below `start`, nor with a lower high watermark.
   void Forget(Offset start, Offset high_watermark);
   // Aborted transactions with markers below `end` are indexed, or deleted.
@@ -55,7 +61,9 @@ class Transactions {
   const Open* OpenOf(ProducerId producer) const;
 
   bool has_any() const { return facts_.changed_end > Offset(0); }
-  bool is_unsure() const { return has_any() && facts_.unsure_from != Offset::Max(); }
+  // The producer state lacks the same batches.
+  bool has_missed() const { return facts_.unsure_from != Offset::Max(); }
+  bool is_unsure() const { return has_any() && has_missed(); }
   const Facts& facts() const { return facts_; }
   bool operator==(const Transactions& other) const { return facts_ == other.facts_; }
 

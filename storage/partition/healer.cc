@@ -88,6 +88,8 @@ void Healer::Diagnosed(Result<std::optional<log::Damage>> damage) {
   if (!damage) return Later(damage.error().message);
   if (!*damage) {
     LOG(INFO) << *present_ << " is whole";
+    // Idempotent producers may be waiting for the log to fold the repaired batches.
+    partition->Upkeep(std::nullopt);
     return Leave();
   }
   if (partition->shared_log().IsUploaded(**damage)) return Discard(*partition, **damage);

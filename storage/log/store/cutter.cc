@@ -69,8 +69,13 @@ host::Task<Result<void>> Cutter::Cut(Offset end) {
   if (writers.producers.changed_end() > cut || log_.transaction_indexes.Reaches(cut)) {
     auto folded = co_await FoldProducers(cut, index, *kept);
     if (!folded) co_return std::unexpected(folded.error());
+    // A snapshot without transactions does not say which batches it lacks.
+    if (const Offset missed = writers.transactions.facts().unsure_from; missed < cut) {
+      folded->transactions.Miss(missed);
+    }
     writers = std::move(*folded);
   }
+  if (writers.transactions.facts().unsure_from >= cut) writers.transactions.EndDoubt();
   if (!PLANTED_BUG("log: epochs outlive a cut")) log_.folds.epochs.TruncateTo(cut);
   log_.damages.CutTo(cut);
   if (auto less = co_await ClaimLess(part, cut); !less) co_return less;

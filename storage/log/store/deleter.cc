@@ -9,17 +9,6 @@
 #include "common/host/sleep.h"
 
 namespace weir::log {
-namespace {
-
-// What could not be read is deleted, and no marker there was of a record that is left.
-void EndDoubt(Transactions& transactions) {
-  if (!transactions.is_unsure()) return;
-  Transactions::Facts facts = transactions.facts();
-  facts.unsure_from = Offset::Max();
-  transactions = Transactions(std::move(facts));
-}
-
-}  // namespace
 
 host::Task<Result<void>> Deleter::DeleteBefore(Offset start) {
   co_await host::Yield(log_.host.strand);
@@ -71,7 +60,8 @@ host::Task<Result<void>> Deleter::CarryOut(RetentionPlan plan) {
   log_.folds.epochs.DropBefore(ends.start);
   const bool was_damaged = !log_.damages.empty();
   log_.damages.DropBefore(ends.start);
-  if (was_damaged && log_.damages.empty()) EndDoubt(log_.folds.transactions);
+  // What could not be read is deleted, and no marker there was of a record that is left.
+  if (was_damaged && log_.damages.empty()) log_.folds.transactions.EndDoubt();
   for (const SegmentPointer& segment : gone) {
     LOG(INFO) << "deleting " << log_.RecordsPath(segment->base()) << ", " << segment->bytes()
               << " bytes: the log begins at offset " << ends.start;

@@ -206,6 +206,7 @@ Result<Offset> Mender::EndOfMending(const Bytes& batches) const {
 host::Task<Result<void>> Mender::WriteMended(Bytes batches, Offset end) {
   host::Disk& disk = log_.host.disk;
   const Damage damage = log_.damages.first();
+  CO_RETURN_IF_ERROR(co_await recovery_point_.DropIncompleteSnapshots());
   auto file = co_await OpenFile(disk, damage.file, host::OpenMode::kCreate);
   if (!file) co_return std::unexpected(file.error());
   const size_t size = batches.size();

@@ -21,17 +21,10 @@ bool OutlivesBatches(const LogState& log, const Producers& producers, Offset end
   return producers.has_routes() || (producers.size() > 0 && (is_tiered || end == log.ends.start));
 }
 
-// The indexes count only in a log that has had a transaction, and a prefix is never folded.
-void NoteTransactions(Transactions& transactions) {
-  if (transactions.has_any()) return;
-  Transactions::Facts facts = transactions.facts();
-  facts.changed_end = Offset(1);
-  transactions = Transactions(std::move(facts));
-}
-
 // Folds that were taken before the log grew at its front lack what came with that.
 void AddPrefix(const LogState& log, Offset end, Folds& folds) {
-  if (log.transaction_indexes.from() != Offset::Max()) NoteTransactions(folds.transactions);
+  // The indexes count only in a log that has had a transaction, and a prefix is never folded.
+  if (log.transaction_indexes.from() != Offset::Max()) folds.transactions.AssumeAny();
   const auto& live = log.folds.epochs.runs();
   if (live.empty() || folds.epochs.runs().empty()) return;
   if (live.front().start >= folds.epochs.runs().front().start) return;
@@ -250,6 +243,16 @@ host::Task<Result<void>> RecoveryPoint::Write(Checkpoint checkpoint, Names names
   co_return wrote;
 }
 
+host::Task<Result<void>> RecoveryPoint::DropIncompleteSnapshots() {
+  Transactions& transactions = log_.folds.transactions;
+  if (!transactions.has_missed()) co_return Result<void>();
+  // This holds the last stable offset back, and makes later snapshots store the doubt.
+  transactions.AssumeAny();
+  DropMark();
+  CO_RETURN_IF_ERROR(co_await DropSnapshots(transactions.facts().unsure_from + 1, Offset::Max()));
+  co_return co_await SyncFolderNames(log_.host.disk, log_.folder);
+}
+
 host::Task<Result<void>> RecoveryPoint::DropSnapshots(Offset from, Offset to) {
   while (true) {
     auto at = snapshots_.lower_bound(from);
@@ -263,7 +266,7 @@ host::Task<Result<void>> RecoveryPoint::DropSnapshots(Offset from, Offset to) {
 
 host::Task<Result<void>> RecoveryPoint::IndexAllInSnapshots() {
   host::Disk& disk = log_.host.disk;
-  NoteTransactions(log_.folds.transactions);
+  log_.folds.transactions.AssumeAny();
   auto done = co_await DropSnapshots(Offset(0), Offset(1));
   for (const Offset end : std::set<Offset>(snapshots_)) {
     if (!done) co_return done;
@@ -271,7 +274,7 @@ host::Task<Result<void>> RecoveryPoint::IndexAllInSnapshots() {
     if (!found) co_return std::unexpected(found.error());
     if (found->second != end) continue;
     ProducerSnapshot& snapshot = found->first;
-    NoteTransactions(snapshot.transactions);
+    snapshot.transactions.AssumeAny();
     const std::string fresh =
         log_.Path(FileName{end, FileKind::kProducers, FileStage::kCleaned}.ToString());
     done = co_await WriteWholeFile(

@@ -60,6 +60,8 @@ class RecoveryPoint {
   // Those that the file has, and there is no need to cut.
   host::Task<Result<void>> CutEpochs(Offset cut);
   host::Task<Result<void>> DropSnapshots(Offset from, Offset to);
+  // Those that lack a corrupt batch. It precedes the repair, so that recovery folds the batch.
+  host::Task<Result<void>> DropIncompleteSnapshots();
   // The transaction indexes cover all segments now. Makes each snapshot say so, for its own range.
   host::Task<Result<void>> IndexAllInSnapshots();
   // Those that no segment needs any more.

@@ -67,6 +67,7 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   if (!segment) co_return std::unexpected(segment.error());
   const size_t count = bases.size();
   auto done = co_await TakePlaceAndReindex(std::move(bases), *segment, fresh, std::move(aborts));
+  if (done && !fresh.mended.empty()) done = co_await recovery_point_.DropIncompleteSnapshots();
   if (!done) co_return done;
   log_.damages.Replaced(base, end, fresh.damages);
   (*segment)->file.is_swap = false;

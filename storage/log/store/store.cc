@@ -101,6 +101,11 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
 
 Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
                                                      Origin origin) const {
+  if (origin != Origin::kCoordinator && header.producer_id >= ProducerId(0) &&
+      transactions().is_unsure() && log_.damages.empty()) {
+    return Refuse(ErrorCode::kNotLeaderOrFollower,
+                  "the log is repaired, and has yet to rebuild its producer state; try again");
+  }
   // A coordinator never writes anything twice, and so has no sequences. A route's have gaps.
   if (origin == Origin::kCoordinator || origin == Origin::kRoute) return std::nullopt;
   if (!header.is_transactional() && log_.folds.transactions.OpenOf(header.producer_id)) {

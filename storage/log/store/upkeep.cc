@@ -90,12 +90,16 @@ host::Task<Result<void>> Upkeep::Retain(Offset limit, std::optional<WallTime> no
 // Only recovery folds a log. So the log ends as a crash would end it, and is opened anew.
 host::Task<Result<void>> Upkeep::ClearDoubt() {
   const Transactions& transactions = log_.folds.transactions;
-  if (!transactions.is_unsure() || !log_.damages.empty()) co_return Result<void>();
-  auto dropped =
-      co_await recovery_point_.DropSnapshots(transactions.facts().unsure_from, Offset::Max());
-  if (!dropped) co_return dropped;
+  if (!transactions.has_missed() || !log_.damages.empty()) co_return Result<void>();
+  // Corruption below the log start is never repaired, so recovery would miss it again.
+  if (!transactions.has_any() && transactions.facts().unsure_from < log_.ends.start)
+    co_return Result<void>();
+  CO_RETURN_IF_ERROR(co_await recovery_point_.DropIncompleteSnapshots());
+  if (const auto& saved = recovery_point_.checkpoint(); saved && !saved->damages.empty()) {
+    CO_RETURN_IF_ERROR(co_await recovery_point_.Write(*saved, RecoveryPoint::Names::kSynced));
+  }
   co_return weir::Fail(Error::Kind::kUnavailable,
-                       log_.folder + " is whole again, and is read once more for its transactions");
+                       log_.folder + " is whole again, and is read once more for its producers");
 }
 
 // What is all in its files need not be held in memory.
