@@ -16,10 +16,23 @@ using Strings = std::vector<std::string>;
 
 constexpr int kBatches = 40;
 
-// Two logs of the same records: the second one is whole.
-class Pair : public LogFixture {
+class RepairableLog : public LogFixture {
  public:
-  explicit Pair(LogOptions log_options = Options()) : LogFixture(log_options), whole(log_options) {
+  using LogFixture::LogFixture;
+
+  Result<std::optional<Damage>> Diagnose() {
+    return Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); });
+  }
+  Result<void> Mend(Bytes batches) {
+    return Wait<Result<void>>([&](auto done) { log->Mend(std::move(batches), std::move(done)); });
+  }
+};
+
+// Two logs of the same records: the second one is whole.
+class Pair : public RepairableLog {
+ public:
+  explicit Pair(LogOptions log_options = Options())
+      : RepairableLog(log_options), whole(log_options) {
     for (LogFixture* log : {static_cast<LogFixture*>(this), &whole}) {
       log->Open();
       for (int i = 0; i < kBatches; ++i) {
@@ -46,12 +59,6 @@ class Pair : public LogFixture {
     for (const ClosedSegment& segment : log->ClosedSegments())
       bases.push_back(segment.base.value());
     return bases;
-  }
-  Result<std::optional<Damage>> Diagnose() {
-    return Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); });
-  }
-  Result<void> Mend(Bytes batches) {
-    return Wait<Result<void>>([&](auto done) { log->Mend(std::move(batches), std::move(done)); });
   }
   // Reads all, so that damage is found.
   void Look() {
@@ -126,13 +133,13 @@ TEST(Mending, NoReadSizeServesABatchAtARaisedOffset) {
 }
 
 // Ten batches whose size is a power of two, so that a flipped bit in a length leads to another one.
-class EvenLog : public LogFixture {
+class EvenLog : public RepairableLog {
  public:
   static constexpr size_t kBatchBytes = 128;
   static constexpr size_t kMagic = 16;
 
   explicit EvenLog(uint64_t index_interval_bytes = 4096)
-      : LogFixture({.index_interval_bytes = index_interval_bytes}) {
+      : RepairableLog({.index_interval_bytes = index_interval_bytes}) {
     Open();
     for (int64_t i = 0; i < 10; ++i) AppendAt(i);
     Close();
@@ -151,10 +158,9 @@ class EvenLog : public LogFixture {
     EXPECT_TRUE(Append(builder.Build()));
   }
   void ExpectRepairedWithTimestamp(size_t batch, int64_t timestamp) {
-    ASSERT_TRUE(
-        Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); }));
+    ASSERT_TRUE(Diagnose());
     const Bytes copy = Bytes::FromString(Intact(batch));
-    ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(copy, std::move(done)); }));
+    ASSERT_TRUE(Mend(copy));
     for (int opening = 0; opening < 2; ++opening) {
       EXPECT_GE(log->SuffixFrom(Offset(0)).first.largest.ms, timestamp);
       const auto found = OffsetForTime(timestamp);
@@ -309,9 +315,9 @@ TEST(Mending, ACorruptMarkerLeavesTheTransactionsInDoubt) {
 }
 
 // The producer's only batch is corrupt when a truncation rebuilds the producer state.
-class MissedBatch : public LogFixture {
+class MissedBatch : public RepairableLog {
  public:
-  explicit MissedBatch(int16_t attributes) : LogFixture({.index_interval_bytes = 1}) {
+  explicit MissedBatch(int16_t attributes) : RepairableLog({.index_interval_bytes = 1}) {
     Open();
     batch = BatchFrom(1, attributes);
     for (const Bytes& each : {batch, BatchFrom(2, 0), BatchFrom(3, 0), BatchFrom(4, 0)})
@@ -329,10 +335,9 @@ class MissedBatch : public LogFixture {
     (*world.Find(std::string(kFolder) + "/00000000000000000000.log"))[batch.size() - 2] ^= 1;
   }
   void Repair() {
-    const auto damage =
-        Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); });
+    const auto damage = Diagnose();
     if (!damage.value()) return;
-    ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(stored_, std::move(done)); }));
+    ASSERT_TRUE(Mend(stored_));
   }
 
   Bytes batch;
