@@ -53,7 +53,7 @@ struct BucketClaim {
 struct RegisteredBackup {
   // Of the entry that registered it.
   LogIndex index;
-  // A random number that is also in the backup's name.
+  // A unique number that is also in the backup's name.
   int64_t token = 0;
 
   bool operator==(const RegisteredBackup&) const = default;

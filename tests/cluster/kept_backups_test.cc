@@ -75,21 +75,34 @@ TEST_F(KeptBackups, AreAllCompleteWhileRecordsAreDeleted) {
   }
 }
 
-TEST_F(KeptBackups, AreDeletedEvenIfLaterListingsMissThem) {
-  old_->Configure({{"weir.remote.backup.retention.ms", "10000"}});
-  old_->PassLossWindow();
-  const std::string key = bucket_->KeysContaining("/backups/" + BackupsOf(*old_).back().id()).at(0);
-  old_->cluster.world().RunFor(kLossWindow);
-  ASSERT_EQ(bucket_->objects().erase(key), 1U);
-  int deletions = 0;
-  bucket_->Intercept([&](const sim::BucketRequest& request) {
-    if (request.operation == sim::BucketOperation::kDelete && request.key == key) ++deletions;
-    return std::nullopt;
-  });
-  old_->cluster.world().RunFor(seconds(30));
-  bucket_->Intercept(nullptr);
-  EXPECT_EQ(deletions, 1);
+// The parameter is the percentage of the objects that a listing omits.
+class UnlistedBackups : public KeptBackups, public testing::WithParamInterface<int> {};
+
+TEST_P(UnlistedBackups, KeepTheirObjectsUntilTheyExpire) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "30000"}});
+  const ClusterId origin = old_->cluster.metadata().bucket.origin;
+  const std::string folder = old_->cluster.metadata().TopicNamed("orders")->id.ToString();
+  bucket_->faults().unlisted = GetParam() / 100.0;
+  old_->cluster.world().RunFor(seconds(10));
+  const auto backups = bucket_->KeysContaining("/backups/");
+  const auto objects = bucket_->KeysContaining(folder + "/");
+  ASSERT_THAT(objects, Not(IsEmpty()));
+  old_->DeleteTopic("orders");
+  for (int second = 0; second < 120; ++second) {
+    for (const std::string& key : backups) {
+      if (bucket_->objects().contains(key)) {
+        ASSERT_EQ(bucket_->KeysContaining(folder + "/"), objects) << key;
+      } else {
+        const WallTime taken_at = tier::ParseBackupKey(origin, key).value().taken_at;
+        ASSERT_GE(old_->Now().ms - taken_at.ms, 30'000) << key;
+      }
+    }
+    old_->cluster.world().RunFor(seconds(1));
+  }
+  for (const std::string& key : backups) EXPECT_FALSE(bucket_->objects().contains(key)) << key;
 }
+
+INSTANTIATE_TEST_SUITE_P(Percent, UnlistedBackups, testing::Values(20, 40, 60));
 
 TEST_F(KeptBackups, ReplaceANewestOneThatIsCorrupt) {
   old_->PassLossWindow();

@@ -224,7 +224,8 @@ struct Registration {
 };
 
 // Afterwards the image of the peers has the registration.
-host::Task<Result<Registration>> Register(TaskScope& scope, const BackupSources& sources) {
+host::Task<Result<Registration>> Register(TaskScope& scope, const BackupSources& sources,
+                                          WallTime taken_at) {
   const metadata::BucketClaim claim = sources.peers.image().bucket;
   const auto backups = co_await ListBackups(scope.store(), claim.origin);
   if (!backups) co_return std::unexpected(backups.error());
@@ -232,7 +233,7 @@ host::Task<Result<Registration>> Register(TaskScope& scope, const BackupSources&
       co_await scope.Await<Result<void>>([&](auto done) { sources.catch_up(std::move(done)); });
   if (step) step = CheckHistory(*backups, sources.peers.image());
   if (!step) co_return std::unexpected(step.error());
-  const int64_t token = kBackupTokenMin + static_cast<int64_t>(scope.host().random.Next() >> 2);
+  const int64_t token = BackupToken(taken_at, scope.host().random.Next());
   step = co_await scope.Await<Result<void>>(
       [&](auto done) { sources.register_backup(token, std::move(done)); });
   if (!step) co_return std::unexpected(step.error());
@@ -255,7 +256,7 @@ host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources so
   const WallTime taken_at = scope.host().clock.WallNow();
   std::optional<BackupName> follows;
   if (metadata::HasLosslessLevel(image)) {
-    const auto registered = co_await Register(scope, sources);
+    const auto registered = co_await Register(scope, sources, taken_at);
     if (!registered) co_return std::unexpected(registered.error());
     name = registered->name;
     follows = registered->follows;

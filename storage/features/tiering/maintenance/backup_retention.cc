@@ -53,14 +53,6 @@ host::Task<Result<Kept>> FindKept(TaskScope& scope, metadata::BucketClaim claim,
   const auto before = co_await LoadIfIntact(scope, claim.origin, *base);
   if (!before) co_return std::unexpected(before.error());
   if (!*before) co_return Kept();
-  // An expired backup that the listing has missed would stay, without its objects.
-  for (std::optional<BackupName> name = (*before)->follows; name;) {
-    const auto expired = co_await LoadBackup(scope.host(), claim.origin, *name);
-    if (!expired && expired.error().is_missing_or_corrupt()) break;
-    if (!expired) co_return std::unexpected(expired.error());
-    if (!std::ranges::binary_search(backups, *name)) co_return Kept();
-    name = expired->follows < name ? expired->follows : std::nullopt;
-  }
   co_return Kept{first, base, (*before)->image, {(*before)->schemas, (*oldest)->schemas}};
 }
 
@@ -93,10 +85,14 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup w
   const metadata::BucketClaim claim = round.image.bucket;
   auto backups = co_await ListBackups(scope.store(), claim.origin);
   if (!backups) co_return std::unexpected(backups.error());
+  const Duration retention = metadata::BackupRetentionOf(round.image);
+  backups = co_await catalog_.Complete(scope, claim, *backups,
+                                       OldestKept(*backups, written.name, retention));
+  if (!backups) co_return std::unexpected(backups.error());
   const bool keeps_several = metadata::HasRecoveryLevel(round.image);
   Result<Kept> kept = Kept{written.name, std::nullopt, round.image, {written.schemas}};
   if (keeps_several) {
-    BackupName first = OldestKept(*backups, written.name, metadata::BackupRetentionOf(round.image));
+    BackupName first = OldestKept(*backups, written.name, retention);
     const auto restores = co_await ListTopicRestores(scope.store(), claim.origin);
     if (!restores) co_return std::unexpected(restores.error());
     for (const TopicRestoreMarker& marker : *restores) {
@@ -111,15 +107,9 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup w
   if (!kept) co_return std::unexpected(kept.error());
   round.kept =
       PLANTED_BUG("tiering: the sweep spares only the newest backup") ? round.image : kept->image;
-  NoteListed(*backups);
-  std::erase_if(listed_, [&](const BackupName& name) {
-    // A backup above the base may be missing from `kept` only because it is unlisted.
-    const bool has_expired = std::ranges::binary_search(*backups, name)
-                                 ? !kept->Has(name)
-                                 : name < kept->base.value_or(kept->first);
-    if (has_expired) round.older_backups.push_back(BackupKey(claim.origin, name));
-    return has_expired;
-  });
+  for (const BackupName& name : *backups) {
+    if (!kept->Has(name)) round.older_backups.push_back(BackupKey(claim.origin, name));
+  }
   std::erase_if(*backups, [&](const BackupName& name) { return !kept->Has(name); });
   Result<void> step;
   if (written.name.is_registered()) step = co_await AddOlderTails(scope, *kept, round);

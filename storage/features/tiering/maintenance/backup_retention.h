@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/host/task.h"
+#include "storage/features/tiering/maintenance/backup_catalog.h"
 #include "storage/features/tiering/maintenance/sweeper.h"
 #include "storage/features/tiering/stored_backup/backup.h"
 #include "storage/features/tiering/tasks/task_scope.h"
@@ -22,10 +23,7 @@ BackupName OldestKept(std::span<const BackupName> backups, const BackupName& wri
 
 class BackupRetention {
  public:
-  // These are deleted when they expire, even if the listing at that time misses them.
-  void NoteListed(std::span<const BackupName> backups) {
-    listed_.insert(backups.begin(), backups.end());
-  }
+  void NoteBackups(std::span<const BackupName> names) { catalog_.Note(names); }
   // Completes `round`, which has the image and the topics from before the backup `written`.
   host::Task<Result<void>> Plan(TaskScope& scope, WrittenBackup written, SweepRound& round);
 
@@ -33,7 +31,7 @@ class BackupRetention {
   host::Task<Result<void>> SpareDeletedTopics(TaskScope& scope, std::vector<BackupName> kept,
                                               SweepRound& round);
 
-  std::set<BackupName> listed_;
+  BackupCatalog catalog_;
   // Of the kept backups that it has had to read.
   std::map<BackupName, std::set<TopicId>> topics_;
 };

@@ -131,7 +131,7 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested)
   const metadata::BucketClaim claim = parts_.metadata.image().bucket;
   auto backups = co_await ListBackups(scope_.store(), claim.origin);
   if (!backups) co_return std::unexpected(backups.error());
-  retention_.NoteListed(*backups);
+  retention_.NoteBackups(*backups);
   if (!backups->empty()) {
     const BackupName& newest = backups->back();
     status().backed_up_at = newest.taken_at;
@@ -154,6 +154,7 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested)
       co_await parts_.write_backup(scope_, round ? round->image : parts_.metadata.image());
   if (!written) co_return std::unexpected(written.error());
   status().backed_up_at = written->name.taken_at;
+  retention_.NoteBackups(RegisteredBackups(parts_.metadata.image()));
   if (round && !std::exchange(is_sweeping_, true)) {
     sweep_scope_ = std::make_unique<TaskScope>(parts_.host);
     host::Spawn(SweepAfterGrace(std::move(*round), *written));

@@ -17,6 +17,9 @@
 namespace weir::tier {
 namespace {
 
+constexpr int kTokenTimeBits = 42;
+constexpr int kTokenRandomBits = 20;
+
 // Readers of an image rely on its settings being valid.
 Result<void> ValidateBackupConfigs(const metadata::Image& image) {
   using metadata::ConfigScope;
@@ -87,6 +90,24 @@ SchemaPages SchemaPagesOf(const v1::Backup::SchemaPages& stored) {
 }
 
 }  // namespace
+
+int64_t BackupToken(WallTime taken_at, uint64_t random) {
+  const int64_t time = taken_at.ms & ((int64_t{1} << kTokenTimeBits) - 1);
+  return kBackupTokenMin + (time << kTokenRandomBits) +
+         static_cast<int64_t>(random >> (64 - kTokenRandomBits));
+}
+
+std::vector<BackupName> RegisteredBackups(const metadata::Image& image) {
+  std::vector<BackupName> names;
+  for (const auto& [index, token] : image.backups) {
+    if (token < kBackupTokenMin) continue;
+    names.push_back({.restore_count = image.bucket.restore_count,
+                     .index = index,
+                     .taken_at = {(token - kBackupTokenMin) >> kTokenRandomBits},
+                     .nonce = token});
+  }
+  return names;
+}
 
 std::string TextOf(const BackupName& name) {
   return std::to_string(name.restore_count) + "-" + std::to_string(name.index.value()) + "-" +

@@ -36,7 +36,7 @@ struct BackupName {
   // Of its metadata. 0: a restore's copy of the backup that it uses.
   LogIndex index = {};
   WallTime taken_at = {};
-  // Random. From kBackupTokenMin on, it is the token with which the backup was registered, and
+  // Random, or from kBackupTokenMin on the token with which the backup was registered. Then
   // `index` is that of the registration.
   int64_t nonce = 0;
 
@@ -47,6 +47,12 @@ struct BackupName {
   }
   auto operator<=>(const BackupName&) const = default;
 };
+
+// A token contains the backup's time, so that its registration gives its whole name.
+int64_t BackupToken(WallTime taken_at, uint64_t random);
+// The backups that `image` has registered, which need not have been written. A token of an earlier
+// version has no time, and gives a name that does not exist.
+std::vector<BackupName> RegisteredBackups(const metadata::Image& image);
 
 // The last part of its key, by which operators choose it.
 std::string TextOf(const BackupName& name);
