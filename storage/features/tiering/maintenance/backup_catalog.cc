@@ -2,7 +2,6 @@
 #include "storage/features/tiering/maintenance/backup_catalog.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "storage/features/tiering/stored_backup/backup_objects.h"
 
@@ -15,33 +14,38 @@ std::vector<BackupName> PredecessorsOf(const Backup& backup) {
   return names;
 }
 
+std::set<TopicId> TieredTopicsOf(const Backup& backup) {
+  std::set<TopicId> topics;
+  for (const auto& [id, log] : backup.image.remote_logs) topics.insert(id.topic);
+  return topics;
+}
+
 }  // namespace
 
 void BackupCatalog::Note(std::span<const BackupName> names) {
   for (const BackupName& name : names) {
-    if (name >= oldest_) is_read_.try_emplace(name, false);
+    if (name >= oldest_) backups_.try_emplace(name);
   }
 }
 
-host::Task<Result<std::vector<BackupName>>> BackupCatalog::Complete(TaskScope& scope,
-                                                                    metadata::BucketClaim claim,
-                                                                    std::vector<BackupName> listed,
-                                                                    BackupName read_until) {
+host::Task<Result<std::vector<BackupName>>> BackupCatalog::Complete(
+    TaskScope& scope, ClusterId origin, std::vector<BackupName> listed,
+    std::function<bool(const BackupName&)> must_read) {
   if (!listed.empty()) oldest_ = std::min(oldest_, listed.front());
   Note(listed);
   std::vector<BackupName> stored;
-  for (auto each = is_read_.begin(); each != is_read_.end();) {
+  for (auto each = backups_.begin(); each != backups_.end();) {
     const BackupName name = each->first;
     const bool is_listed = std::ranges::binary_search(listed, name);
-    if (!is_listed || (!each->second && name <= read_until && name.IsOf(claim))) {
-      const auto backup = co_await LoadBackup(scope.host(), claim.origin, name);
+    if (!is_listed || (!each->second && must_read(name))) {
+      const auto backup = co_await LoadBackup(scope.host(), origin, name);
       if (backup) {
         Note(PredecessorsOf(*backup));
-        each->second = true;
+        each->second = TieredTopicsOf(*backup);
       } else if (!backup.error().is_missing_or_corrupt()) {
         co_return std::unexpected(backup.error());
       } else if (!is_listed) {
-        each = is_read_.erase(each);
+        each = backups_.erase(each);
         continue;
       }
     }
@@ -51,6 +55,13 @@ host::Task<Result<std::vector<BackupName>>> BackupCatalog::Complete(TaskScope& s
   std::ranges::reverse(stored);
   if (!stored.empty()) oldest_ = stored.front();
   co_return stored;
+}
+
+bool BackupCatalog::HasTopic(const BackupName& name, const TopicId& topic) const {
+  const auto found = backups_.find(name);
+  if (found == backups_.end()) return false;
+  const auto& topics = found->second;
+  return topics && topics->contains(topic);
 }
 
 }  // namespace weir::tier

@@ -5,6 +5,8 @@
 
 #include <functional>
 #include <map>
+#include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -20,15 +22,18 @@ class BackupCatalog {
   void Note(std::span<const BackupName> names);
 
   // Returns `listed` and the other stored backups that it can find, sorted. It reads the unlisted
-  // ones, and those up to `read_until`, for the names of their predecessors.
-  host::Task<Result<std::vector<BackupName>>> Complete(TaskScope& scope,
-                                                       metadata::BucketClaim claim,
-                                                       std::vector<BackupName> listed,
-                                                       BackupName read_until);
+  // ones, and once each that `must_read` selects, for their topics and their predecessors.
+  host::Task<Result<std::vector<BackupName>>> Complete(
+      TaskScope& scope, ClusterId origin, std::vector<BackupName> listed,
+      std::function<bool(const BackupName&)> must_read);
+
+  // Returns false for a backup that has not been read, or is corrupt.
+  bool HasTopic(const BackupName& name, const TopicId& topic) const;
 
  private:
-  // Newest first, so that one pass also visits the predecessors that it adds.
-  std::map<BackupName, bool, std::greater<>> is_read_;
+  // The topics of each backup, once it has been read. The newest comes first, so that one pass also
+  // visits the predecessors that it adds.
+  std::map<BackupName, std::optional<std::set<TopicId>>, std::greater<>> backups_;
   // The last search found none before this one, so their names are not tried again.
   BackupName oldest_;
 };

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
-#include <ranges>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/cluster_config.h"
@@ -86,12 +86,16 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup w
   auto backups = co_await ListBackups(scope.store(), claim.origin);
   if (!backups) co_return std::unexpected(backups.error());
   const Duration retention = metadata::BackupRetentionOf(round.image);
-  backups = co_await catalog_.Complete(scope, claim, *backups,
-                                       OldestKept(*backups, written.name, retention));
+  const auto is_deleted = [&](const TopicId& id) { return !round.image.topics.Contains(id); };
+  const bool has_deleted_topic = std::ranges::any_of(round.topics, is_deleted);
+  const BackupName next_to_expire = OldestKept(*backups, written.name, retention);
+  const auto must_read = [&](const BackupName& name) {
+    return has_deleted_topic || (name <= next_to_expire && name.IsOf(claim));
+  };
+  backups = co_await catalog_.Complete(scope, claim.origin, *backups, must_read);
   if (!backups) co_return std::unexpected(backups.error());
-  const bool keeps_several = metadata::HasRecoveryLevel(round.image);
   Result<Kept> kept = Kept{written.name, std::nullopt, round.image, {written.schemas}};
-  if (keeps_several) {
+  if (metadata::HasRecoveryLevel(round.image)) {
     BackupName first = OldestKept(*backups, written.name, retention);
     const auto restores = co_await ListTopicRestores(scope.store(), claim.origin);
     if (!restores) co_return std::unexpected(restores.error());
@@ -108,35 +112,16 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup w
   round.kept =
       PLANTED_BUG("tiering: the sweep spares only the newest backup") ? round.image : kept->image;
   for (const BackupName& name : *backups) {
-    if (!kept->Has(name)) round.older_backups.push_back(BackupKey(claim.origin, name));
-  }
-  std::erase_if(*backups, [&](const BackupName& name) { return !kept->Has(name); });
-  Result<void> step;
-  if (written.name.is_registered()) step = co_await AddOlderTails(scope, *kept, round);
-  if (step && keeps_several) step = co_await SpareDeletedTopics(scope, *std::move(backups), round);
-  co_return step;
-}
-
-host::Task<Result<void>> BackupRetention::SpareDeletedTopics(TaskScope& scope,
-                                                             std::vector<BackupName> kept,
-                                                             SweepRound& round) {
-  std::erase_if(topics_,
-                [&](const auto& each) { return !std::ranges::binary_search(kept, each.first); });
-  const auto is_deleted = [&](const TopicId& id) { return !round.image.topics.Contains(id); };
-  for (const BackupName& name : std::views::reverse(kept)) {
-    if (std::ranges::none_of(round.topics, is_deleted)) break;
-    if (!topics_.contains(name)) {
-      const auto backup = co_await LoadIfIntact(scope, round.image.bucket.origin, name);
-      if (!backup) co_return std::unexpected(backup.error());
-      if (!*backup) continue;
-      std::set<TopicId>& topics = topics_[name];
-      for (const auto& [id, log] : (*backup)->image.remote_logs) topics.insert(id.topic);
+    if (!kept->Has(name)) {
+      round.older_backups.push_back(BackupKey(claim.origin, name));
+    } else if (has_deleted_topic) {
+      std::erase_if(round.topics, [&](const TopicId& id) {
+        return is_deleted(id) && catalog_.HasTopic(name, id);
+      });
     }
-    const std::set<TopicId>& topics = topics_.at(name);
-    std::erase_if(round.topics,
-                  [&](const TopicId& id) { return is_deleted(id) && topics.contains(id); });
   }
-  co_return Result<void>();
+  if (!written.name.is_registered()) co_return Result<void>();
+  co_return co_await AddOlderTails(scope, *kept, round);
 }
 
 }  // namespace weir::tier

@@ -3,10 +3,7 @@
 // (docs/design/restore.md#several-backups). One strand.
 #pragma once
 
-#include <map>
-#include <set>
 #include <span>
-#include <vector>
 
 #include "common/host/task.h"
 #include "storage/features/tiering/maintenance/backup_catalog.h"
@@ -28,12 +25,7 @@ class BackupRetention {
   host::Task<Result<void>> Plan(TaskScope& scope, WrittenBackup written, SweepRound& round);
 
  private:
-  host::Task<Result<void>> SpareDeletedTopics(TaskScope& scope, std::vector<BackupName> kept,
-                                              SweepRound& round);
-
   BackupCatalog catalog_;
-  // Of the kept backups that it has had to read.
-  std::map<BackupName, std::set<TopicId>> topics_;
 };
 
 }  // namespace weir::tier
