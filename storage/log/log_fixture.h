@@ -126,6 +126,12 @@ class LogFixture {
   Result<void> Replace(std::vector<Offset> bases) {
     return Wait<Result<void>>([&](auto done) { log->Replace(bases, std::move(done)); });
   }
+  Result<std::optional<Damage>> Diagnose() {
+    return Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); });
+  }
+  Result<void> Mend(Bytes batches) {
+    return Wait<Result<void>>([&](auto done) { log->Mend(std::move(batches), std::move(done)); });
+  }
   void Upkeep(int64_t limit) {
     log->Upkeep(Offset(limit), world.wall_now);
     world.RunAll();

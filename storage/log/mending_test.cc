@@ -16,23 +16,11 @@ using Strings = std::vector<std::string>;
 
 constexpr int kBatches = 40;
 
-class RepairableLog : public LogFixture {
- public:
-  using LogFixture::LogFixture;
-
-  Result<std::optional<Damage>> Diagnose() {
-    return Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); });
-  }
-  Result<void> Mend(Bytes batches) {
-    return Wait<Result<void>>([&](auto done) { log->Mend(std::move(batches), std::move(done)); });
-  }
-};
-
 // Two logs of the same records: the second one is whole.
-class Pair : public RepairableLog {
+class Pair : public LogFixture {
  public:
   explicit Pair(LogOptions log_options = Options())
-      : RepairableLog(log_options), whole(log_options) {
+      : LogFixture(log_options), whole(log_options) {
     for (LogFixture* log : {static_cast<LogFixture*>(this), &whole}) {
       log->Open();
       for (int i = 0; i < kBatches; ++i) {
@@ -133,13 +121,13 @@ TEST(Mending, NoReadSizeServesABatchAtARaisedOffset) {
 }
 
 // Ten batches whose size is a power of two, so that a flipped bit in a length leads to another one.
-class EvenLog : public RepairableLog {
+class EvenLog : public LogFixture {
  public:
   static constexpr size_t kBatchBytes = 128;
   static constexpr size_t kMagic = 16;
 
   explicit EvenLog(uint64_t index_interval_bytes = 4096)
-      : RepairableLog({.index_interval_bytes = index_interval_bytes}) {
+      : LogFixture({.index_interval_bytes = index_interval_bytes}) {
     Open();
     for (int64_t i = 0; i < 10; ++i) AppendAt(i);
     Close();
@@ -315,9 +303,9 @@ TEST(Mending, ACorruptMarkerLeavesTheTransactionsInDoubt) {
 }
 
 // The producer's only batch is corrupt when a truncation rebuilds the producer state.
-class MissedBatch : public RepairableLog {
+class MissedBatch : public LogFixture {
  public:
-  explicit MissedBatch(int16_t attributes) : RepairableLog({.index_interval_bytes = 1}) {
+  explicit MissedBatch(int16_t attributes) : LogFixture({.index_interval_bytes = 1}) {
     Open();
     batch = BatchFrom(1, attributes);
     for (const Bytes& each : {batch, BatchFrom(2, 0), BatchFrom(3, 0), BatchFrom(4, 0)})
