@@ -39,11 +39,20 @@ class MemoryFile : public host::File {
         return done(Fail(Error::Kind::kFull, "no space left on device"));
       }
       WriteInto(node->now, offset, text);
-      node->unsynced.push_back([offset, text](std::string& file, std::mt19937_64& random) {
-        // Whole, in part or not at all.
-        size_t kept = random() % 3 == 0 ? text.size() : random() % (text.size() + 1);
-        if (random() % 3 != 0) WriteInto(file, offset, text.substr(0, kept));
-      });
+      node->unsynced.push_back(
+          [offset, text, &torn = node->torn](std::string& file, std::mt19937_64& random) {
+            // Whole, in part or not at all.
+            size_t kept = random() % 3 == 0 ? text.size() : random() % (text.size() + 1);
+            if (random() % 3 == 0) return;
+            // A disk writes whole sectors, so a torn append cannot leave a hole that is smaller.
+            constexpr size_t kSectorBytes = 512;
+            const auto& [position, lost] = torn;
+            if (file.size() == position && lost.size() < kSectorBytes &&
+                position + lost.size() <= offset)
+              file += lost;
+            WriteInto(file, offset, text.substr(0, kept));
+            torn = {offset + kept, text.substr(kept)};
+          });
       done({});
     });
   }
@@ -114,6 +123,7 @@ void MemoryWorld::Crash() {
   for (auto& [path, node] : names_) {
     for (const auto& change : std::exchange(node->unsynced, {})) change(node->synced, random_);
     node->now = node->synced;
+    node->torn = {};
   }
   std::erase_if(names_, [this](const auto& entry) {
     std::string folder = FolderOf(entry.first);

@@ -95,6 +95,8 @@ class MemoryWorld : public host::Strand,
     std::string synced;
     // Each changes what was synced as it changed what is.
     std::vector<std::function<void(std::string&, std::mt19937_64&)>> unsynced;
+    // During a crash: where the last surviving write ends, and the bytes that it has lost.
+    std::pair<uint64_t, std::string> torn;
   };
   using Names = std::map<std::string, std::shared_ptr<Node>>;
   struct NameChange {
