@@ -19,8 +19,7 @@ constexpr int kBatches = 40;
 // Two logs of the same records: the second one is whole.
 class Pair : public LogFixture {
  public:
-  explicit Pair(LogOptions log_options = Options())
-      : LogFixture(log_options), whole(log_options) {
+  explicit Pair(LogOptions log_options = Options()) : LogFixture(log_options), whole(log_options) {
     for (LogFixture* log : {static_cast<LogFixture*>(this), &whole}) {
       log->Open();
       for (int i = 0; i < kBatches; ++i) {
@@ -714,6 +713,22 @@ TEST(Mending, RotAboveTheRecoveryPointIsNoTornTail) {
     if (testing::Test::HasFailure()) return;
   }
   EXPECT_LT(cut, static_cast<int>(size / 7 / 4));
+}
+
+// So do markers, LZ4 and gzip frames, and many Avro values.
+TEST(Mending, ACorruptBatchThatEndsWithZerosIsNoTornTail) {
+  for (const size_t zeros : {1, 6, 400}) {
+    LogFixture t;
+    t.Open();
+    ASSERT_TRUE(t.Append(BatchOf("value" + std::string(zeros, '\0'))));
+    ASSERT_TRUE(t.Append(BatchOf("acknowledged")));
+    t.world.RunAll();
+    t.Crash();
+    (*t.world.Find(std::string(kFolder) + "/00000000000000000000.log"))[70] ^= 1;
+    t.Open();
+    EXPECT_EQ(t.log->end(), Offset(2)) << zeros;
+    EXPECT_EQ(t.log->damages().size(), 1U) << zeros;
+  }
 }
 
 TEST(Mending, WhatNeverReachedTheDiskIsATornTail) {

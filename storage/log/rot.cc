@@ -15,8 +15,9 @@ using records::kHeaderBytes;
 constexpr uint64_t kReach = 8 << 20;
 // A sector that was never written; records have such runs too, which then count as torn.
 constexpr size_t kUnwrittenBytes = 512;
-// At the end even less: a batch ends with the number of its last record's headers, most often 0.
-constexpr size_t kUnwrittenAtEnd = 2;
+// A sector is written whole or not at all, so fewer zeros before an intact batch are data. Only the
+// high bytes of that batch's offset, which are zeros anyway, can share an unwritten sector.
+constexpr size_t kUnwrittenAtEnd = kUnwrittenBytes - sizeof(int64_t);
 
 // A batch that begins near the end of a sector may have lost just that much. Its first seven bytes
 // say nothing, because they are the high bytes of its offset.
@@ -27,7 +28,7 @@ bool LacksFirstSector(std::string_view bytes, uint64_t position) {
 }
 
 bool HasUnwritten(std::string_view bytes, uint64_t position) {
-  if (bytes.ends_with(std::string_view("\0\0", kUnwrittenAtEnd))) return true;
+  if (bytes.ends_with(std::string(kUnwrittenAtEnd, '\0'))) return true;
   size_t at = 0;
   while (at + kUnwrittenBytes <= bytes.size()) {
     // From behind: most of what is looked at need not be.
