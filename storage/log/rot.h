@@ -10,13 +10,9 @@
 
 #include "common/base/ids.h"
 #include "storage/log/files.h"
+#include "storage/log/intact_batch.h"
 
 namespace weir::log {
-
-struct WholeBatch {
-  uint64_t position = 0;
-  Offset offset;
-};
 
 // The next whole batch behind what is no batch at `position` of a file of `size` bytes, if that is
 // rot. Batches there begin at `least` or above.

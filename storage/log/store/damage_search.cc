@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/codec/reader.h"
 #include "common/host/sleep.h"
 #include "storage/log/scan.h"
 
@@ -178,7 +177,7 @@ host::Task<Result<std::vector<Damage>>> DamageSearch::FindIn(SegmentPointer segm
     co_return std::unexpected(loaded.error());
   auto [position, order] = PlaceOf(log_, *segment, from);
   // The segment may lose its indexes while it is read, and grow.
-  const Looked looked{segment, segment->indexes, {segment->bytes(), segment->end()}};
+  const Looked looked{segment->indexes, {segment->bytes(), segment->end()}};
   auto file = co_await files_.Reader(segment);
   if (!file) co_return std::unexpected(file.error());
   std::vector<Damage> found;
@@ -199,7 +198,13 @@ host::Task<Result<std::vector<Damage>>> DamageSearch::FindIn(SegmentPointer segm
       // What comes before it tells which offsets are lost.
       co_return co_await FindIn(segment, segment->base());
     }
-    auto next = co_await NextWhole(looked, *file, scanned->position, scanned->least);
+    const Offset least = scanned->least;
+    const auto may_follow = [&](const BatchHeader& header, uint64_t at) {
+      const BatchOrder there(*segment, *looked.indexes, at, least, log_.folds.epochs);
+      return header.base_offset > least && there.Judge(header, nullptr).empty();
+    };
+    auto next =
+        co_await NextIntactBatch(*file, looked.indexes, scanned->position, looked.end, may_follow);
     if (!next) co_return std::unexpected(next.error());
     found.push_back({.file = path,
                      .position = scanned->position,
@@ -215,47 +220,6 @@ host::Task<Result<std::vector<Damage>>> DamageSearch::FindIn(SegmentPointer segm
     position = next->position;
     order = BatchOrder(*segment, *looked.indexes, position, next->offset, log_.folds.epochs);
   }
-}
-
-host::Task<Result<DamageSearch::WholeBatch>> DamageSearch::NextWhole(Looked looked,
-                                                                     FilePointer file,
-                                                                     uint64_t position,
-                                                                     Offset least) {
-  auto next = looked.indexes->offsets.PositionAfter(position);
-  // Where only what a checksum covers is damaged, the length is still right.
-  auto front = co_await ReadFile(file, position, records::kHeaderBytes);
-  if (!front) co_return std::unexpected(front.error());
-  if (front->size() == records::kHeaderBytes) {
-    codec::Reader length(front->view().substr(sizeof(Offset)));
-    const uint64_t behind = position + records::kLengthCountsFrom + length.Fixed<uint32_t>();
-    auto whole = co_await IsWholeAt(looked, file, behind, least);
-    if (!whole) co_return std::unexpected(whole.error());
-    if (*whole && behind <= next.value_or(behind)) co_return WholeBatch{behind, **whole};
-  }
-  while (next) {
-    auto whole = co_await IsWholeAt(looked, file, *next, least);
-    if (!whole) co_return std::unexpected(whole.error());
-    if (*whole) co_return WholeBatch{*next, **whole};
-    next = looked.indexes->offsets.PositionAfter(*next);
-  }
-  co_return looked.end;
-}
-
-// The offset of the batch at `position`, if it is one, and may stand there above `least`.
-host::Task<Result<std::optional<Offset>>> DamageSearch::IsWholeAt(Looked looked, FilePointer file,
-                                                                  uint64_t position, Offset least) {
-  std::optional<Offset> nothing;
-  const uint64_t end = looked.end.position;
-  auto bytes = co_await ReadFile(file, position, records::kHeaderBytes);
-  if (!bytes) co_return std::unexpected(bytes.error());
-  auto header = records::ParseHeader(bytes->view());
-  if (!header || header->base_offset <= least || position + header->size() > end) co_return nothing;
-  bytes = co_await ReadFile(file, position, header->size());
-  if (!bytes) co_return std::unexpected(bytes.error());
-  const BatchOrder order(*looked.segment, *looked.indexes, position, least, log_.folds.epochs);
-  if (!records::ParseBatch(bytes->view())) co_return nothing;
-  if (!order.Judge(*header, nullptr).empty()) co_return nothing;
-  co_return header->base_offset;
 }
 
 }  // namespace weir::log

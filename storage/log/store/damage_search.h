@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/log/intact_batch.h"
 #include "storage/log/store/batch_place.h"
 #include "storage/log/store/log_state.h"
 #include "storage/log/store/recovery_point.h"
@@ -39,13 +40,8 @@ class DamageSearch {
     uint64_t from = 0;
     uint64_t to = 0;
   };
-  struct WholeBatch {
-    uint64_t position = 0;
-    Offset offset;
-  };
   // A segment as it was when somebody began to look at it.
   struct Looked {
-    SegmentPointer segment;
     std::shared_ptr<const Indexes> indexes;
     WholeBatch end;
   };
@@ -60,11 +56,6 @@ class DamageSearch {
   host::Task<Result<OrderedEnd>> ScanOrdered(SegmentPointer segment, FilePointer file,
                                              BatchOrder order, Span span, Offset beyond,
                                              size_t max_bytes);
-  // The first whole batch behind a damaged one, as far as it can be found; or the segment's end.
-  host::Task<Result<WholeBatch>> NextWhole(Looked looked, FilePointer file, uint64_t position,
-                                           Offset least);
-  host::Task<Result<std::optional<Offset>>> IsWholeAt(Looked looked, FilePointer file,
-                                                      uint64_t position, Offset least);
 
   LogState& log_;
   SegmentFiles& files_;
