@@ -10,6 +10,7 @@
 #include "storage/log/files.h"
 #include "storage/log/folder.h"
 #include "storage/log/format/partition_metadata.h"
+#include "storage/log/intact_batch.h"
 #include "storage/log/offset_gaps.h"
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/rot.h"
@@ -80,6 +81,10 @@ class Recovery {
   host::Task<Result<void>> TakeGrown(Offset base, Offset next);
   // Brings folds that are not known up to the recovery point.
   host::Task<Result<void>> Refold(SegmentPointer segment);
+  // Why a batch of `fold` cannot follow one that ends at `next`; empty where it can.
+  std::string WhyNotNext(const BatchHeader& header, const SegmentFold& fold, Offset next) const;
+  // The producer state does without the batches in [from, to).
+  void Skip(Offset from, Offset to);
   void AddDamage(Damage damage);
   host::Task<Result<void>> TakeMissing(Checkpoint::File file);
   Result<void> TakeGap(Offset base);
@@ -141,6 +146,10 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   if (done) done = co_await LoadEpochs();
   if (done) done = co_await LoadProducers();
   if (done) done = co_await TakeSegments();
+  // No scan comes across records that are missing between two files.
+  for (const Damage& damage : found_.damages) {
+    if (damage.from >= producers_from_) Skip(damage.from, damage.to);
+  }
   // Offsets may be given that no record has: where a log was cut within a gap.
   if (checkpoint) found_.end = std::max(found_.end, checkpoint->end);
   // What is cut off at the end, or never was below the recovery point, must not be found again.
@@ -237,6 +246,12 @@ host::Task<Result<void>> Recovery::LoadProducers() {
     producers_from_ = end;
     Transactions& transactions = found_.writers.transactions;
     if (transactions.facts().unsure_from >= end) transactions.EndDoubt();
+    const bool lacks_segments =
+        folder_.bases.empty() ? end < recovery_point() : end < *folder_.bases.begin();
+    if (end <= found_.start && (transactions.has_missed() || lacks_segments)) {
+      transactions.MissDeleted();
+      transactions.EndDoubt();
+    }
     // A snapshot without transactions does not say whether it lacks the corrupt batches.
     for (const Damage& damage : found_.damages) {
       if (!transactions.has_any() && damage.from < end) transactions.Miss(damage.from);
@@ -326,40 +341,55 @@ host::Task<Result<void>> Recovery::Refold(SegmentPointer segment) {
   std::string path = RecordsPath(fold.base);
   auto records = co_await OpenFile(disk_, path, host::OpenMode::kRead);
   if (!records) co_return std::unexpected(records.error());
+  // The indexes are loaded into a copy, so that the log does not open with them in memory.
+  const auto indexed = std::make_shared<Segment>(*segment);
   Offset next = fold.base;
-  uint64_t position = 0;
-  auto end = co_await Scan(
-      *records, path, 0, fold.bytes, BatchRun::Check::kHeaders,
-      [&](const BatchHeader& header, uint64_t) -> std::string {
-        std::string fault = OutOfPlace(header, fold.base, next);
-        if (!fault.empty()) return fault;
-        if (header.end_offset() > fold.end) return "it belongs to another file";
-        const auto latest = found_.epochs.latest();
-        if (refolds_epochs_ && latest && header.leader_epoch < *latest) {
-          return "its leader epoch is below that of the batch before it";
-        }
-        if (refolds_epochs_ && header.leader_epoch >= LeaderEpoch(0)) {
-          found_.epochs.Assign(header.leader_epoch, header.base_offset);
-        }
-        next = header.end_offset();
-        return "";
-      },
-      [&](const BatchHeader& header, std::string_view batch) {
-        position += batch.size();
-        if (header.base_offset < producers_from_) return;
-        const auto intact = records::ParseBatch(batch);
-        if (intact) return found_.writers.Apply(header, batch);
-        if (header.end_offset() <= found_.start) return;
-        found_.writers.transactions.Miss(header.base_offset);
-        AddDamage(DamageAt(path, position - batch.size(), header.base_offset, fold.end,
-                           intact.error().message));
-      });
-  if (!end) co_return std::unexpected(end.error());
-  if (!end->fault.empty()) {
-    AddDamage(DamageAt(path, end->position, next, fold.end, end->fault));
-    if (fold.end > producers_from_) found_.writers.transactions.Miss(next);
+  const auto judge = [&](const BatchHeader& header, uint64_t) {
+    return WhyNotNext(header, fold, next);
+  };
+  const auto may_follow = [&](const BatchHeader& header, uint64_t) {
+    return header.base_offset > next && WhyNotNext(header, fold, next).empty();
+  };
+  const auto take = [&](const BatchHeader& header, std::string_view batch) {
+    if (refolds_epochs_ && header.leader_epoch >= LeaderEpoch(0)) {
+      found_.epochs.Assign(header.leader_epoch, header.base_offset);
+    }
+    if (header.base_offset >= producers_from_) found_.writers.Apply(header, batch);
+    next = header.end_offset();
+  };
+  for (uint64_t position = 0; position < fold.bytes;) {
+    auto end = co_await Scan(*records, path, position, fold.bytes, BatchRun::Check::kChecksums,
+                             judge, take);
+    if (!end) co_return std::unexpected(end.error());
+    if (end->fault.empty()) break;
+    auto loaded = co_await LoadIndexes(disk_, folder_.path, indexed, options_.index_interval_bytes);
+    if (!loaded) co_return std::unexpected(loaded.error());
+    auto intact = co_await NextIntactBatch(*records, indexed->indexes, end->position,
+                                           {fold.bytes, fold.end}, may_follow);
+    if (!intact) co_return std::unexpected(intact.error());
+    if (intact->offset > found_.start)
+      AddDamage(DamageAt(path, end->position, next, fold.end, end->fault));
+    if (intact->offset > producers_from_) Skip(next, intact->offset);
+    position = intact->position;
   }
   co_return Result<void>();
+}
+
+std::string Recovery::WhyNotNext(const BatchHeader& header, const SegmentFold& fold,
+                                 Offset next) const {
+  std::string fault = OutOfPlace(header, fold.base, next);
+  if (!fault.empty()) return fault;
+  if (header.end_offset() > fold.end) return "it belongs to another file";
+  const auto latest = found_.epochs.latest();
+  if (refolds_epochs_ && latest && header.leader_epoch < *latest) {
+    return "its leader epoch is below that of the batch before it";
+  }
+  return "";
+}
+
+void Recovery::Skip(Offset from, Offset to) {
+  if (to > found_.start) return found_.writers.transactions.Miss(from);
+  found_.writers.transactions.MissDeleted();
 }
 
 // What lies between may be compacted away, or lost.
@@ -375,7 +405,7 @@ Result<void> Recovery::TakeGap(Offset base) {
   if (base > found_.end && !may_have_gaps()) {
     AddDamage(
         DamageAt(RecordsPath(base), 0, found_.end, base, "the records before it are missing"));
-    found_.writers.transactions.Miss(found_.end);
+    Skip(found_.end, base);
   }
   found_.end = base;
   return {};
@@ -418,7 +448,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
     // A file is synced before its successor is made: this is no torn tail.
     if (!end->fault.empty()) {
       AddDamage(DamageAt(path, end->position, found_.end, next, end->fault));
-      found_.writers.transactions.Miss(found_.end);
+      Skip(found_.end, next);
       AssumeTimestamp(segment->file.fold, next, now_);
       segment->file.fold.bytes = *size;
       segment->file.fold.end = found_.end = std::max(found_.end, next);
@@ -483,7 +513,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     AssumeTimestamp(fold, damage.to, now_);
     fold.bytes = (*behind)->position;
     fold.end = found_.end = (*behind)->offset;
-    if (damage.to > found_.start) found_.writers.transactions.Miss(end_before);
+    Skip(end_before, damage.to);
     auto scanned = co_await ScanOn(records, size, segment);
     if (!scanned) co_return scanned;
     if (scanned->position == (*behind)->position) {

@@ -42,6 +42,9 @@ class Transactions {
   void Apply(const records::BatchHeader& header, std::string_view records);
   // Batches from `from` on are passed over.
   void Miss(Offset from);
+  // Batches below the log start are passed over. They may have ended any open transaction, and one
+  // that goes on is opened again by its next batch.
+  void MissDeleted() { facts_.open.clear(); }
   // What was passed over is no longer in the log.
   void EndDoubt() { facts_.unsure_from = Offset::Max(); }
   // The log may have transactions in batches that were never folded.

@@ -292,6 +292,9 @@ TEST_F(TransactionalLog, ShowsNothingAsCommittedWhoseMarkerItCouldNotRead) {
 TEST_F(TransactionalLog, HasNoDoubtsAboutWhatIsDeleted) {
   LoseAMarker();
   ASSERT_TRUE(DeleteBefore(4));
+  Upkeep(7);
+  events.failed.clear();
+  Open();
   EXPECT_EQ(StableAt(7), 6);
   Crash();
   Open();

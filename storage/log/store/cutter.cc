@@ -268,7 +268,8 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
                if (header.base_offset < from) return;
                const auto intact = records::ParseBatch(batch);
                if (intact) return writers.Apply(header, batch);
-               if (header.end_offset() <= log_.ends.start) return;
+               if (header.end_offset() <= log_.ends.start)
+                 return writers.transactions.MissDeleted();
                writers.transactions.Miss(header.base_offset);
                log_.Report(DamageAt(log_.RecordsPath(at->base()), position,
                                     std::max(at->base(), log_.ends.start), at->end(),

@@ -58,10 +58,7 @@ host::Task<Result<void>> Deleter::CarryOut(RetentionPlan plan) {
   // What is deleted need not be synced: after a crash the log begins there, whatever is left.
   ends.durable = std::max(ends.durable, ends.start);
   log_.folds.epochs.DropBefore(ends.start);
-  const bool was_damaged = !log_.damages.empty();
   log_.damages.DropBefore(ends.start);
-  // What could not be read is deleted, and no marker there was of a record that is left.
-  if (was_damaged && log_.damages.empty()) log_.folds.transactions.EndDoubt();
   for (const SegmentPointer& segment : gone) {
     LOG(INFO) << "deleting " << log_.RecordsPath(segment->base()) << ", " << segment->bytes()
               << " bytes: the log begins at offset " << ends.start;

@@ -151,7 +151,8 @@ host::Task<Result<void>> RecoveryPoint::EnsureGapsMarker() {
 host::Task<Result<void>> RecoveryPoint::CompleteFolds() {
   const Transactions& transactions = log_.folds.transactions;
   const Offset end = log_.ends.end;
-  if (!transactions.has_any() || !checkpoint_ || checkpoint_->end != end) co_return Result<void>();
+  const bool is_needed = transactions.has_any() || OutlivesBatches(log_, log_.folds.producers, end);
+  if (!is_needed || !checkpoint_ || checkpoint_->end != end) co_return Result<void>();
   if (transactions.facts().aborted.empty() && snapshots_.contains(end)) co_return Result<void>();
   co_return co_await WriteFolds(end, log_.folds);
 }
@@ -249,7 +250,10 @@ host::Task<Result<void>> RecoveryPoint::DropIncompleteSnapshots() {
   // This holds the last stable offset back, and makes later snapshots store the doubt.
   transactions.AssumeAny();
   DropMark();
-  CO_RETURN_IF_ERROR(co_await DropSnapshots(transactions.facts().unsure_from + 1, Offset::Max()));
+  repaired_at_ = log_.host.clock.Now();
+  // Those up to the log start lack only deleted batches, and cannot be rebuilt.
+  const Offset kept = std::max(transactions.facts().unsure_from, log_.ends.start);
+  CO_RETURN_IF_ERROR(co_await DropSnapshots(kept + 1, Offset::Max()));
   co_return co_await SyncFolderNames(log_.host.disk, log_.folder);
 }
 

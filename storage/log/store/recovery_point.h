@@ -62,6 +62,8 @@ class RecoveryPoint {
   host::Task<Result<void>> DropSnapshots(Offset from, Offset to);
   // Those that lack a corrupt batch. It precedes the repair, so that recovery folds the batch.
   host::Task<Result<void>> DropIncompleteSnapshots();
+  // When that last preceded the repair of batches that the producer state lacks.
+  std::optional<Instant> repaired_at() const { return repaired_at_; }
   // The transaction indexes cover all segments now. Makes each snapshot say so, for its own range.
   host::Task<Result<void>> IndexAllInSnapshots();
   // Those that no segment needs any more.
@@ -87,6 +89,7 @@ class RecoveryPoint {
   bool has_gaps_marker_;
   std::optional<Checkpoint> checkpoint_;
   Instant checkpointed_at_;
+  std::optional<Instant> repaired_at_;
   LeaderEpochs saved_epochs_;
   std::set<Offset> snapshots_;
 };

@@ -2,6 +2,7 @@
 #include "storage/log/store/upkeep.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "common/host/sleep.h"
@@ -89,17 +90,18 @@ host::Task<Result<void>> Upkeep::Retain(Offset limit, std::optional<WallTime> no
 
 // Only recovery folds a log. So the log ends as a crash would end it, and is opened anew.
 host::Task<Result<void>> Upkeep::ClearDoubt() {
-  const Transactions& transactions = log_.folds.transactions;
-  if (!transactions.has_missed() || !log_.damages.empty()) co_return Result<void>();
-  // Corruption below the log start is never repaired, so recovery would miss it again.
-  if (!transactions.has_any() && transactions.facts().unsure_from < log_.ends.start)
-    co_return Result<void>();
+  if (!log_.folds.transactions.has_missed()) co_return Result<void>();
+  // The remaining ranges may never be repaired, but a repair that makes progress goes on first.
+  constexpr Duration kRepairPauseMax = std::chrono::seconds(5);
+  const Instant now = log_.host.clock.Now();
+  const bool has_paused = now - recovery_point_.repaired_at().value_or(now) >= kRepairPauseMax;
+  if (!log_.damages.empty() && !has_paused) co_return Result<void>();
   CO_RETURN_IF_ERROR(co_await recovery_point_.DropIncompleteSnapshots());
   if (const auto& saved = recovery_point_.checkpoint(); saved && !saved->damages.empty()) {
     CO_RETURN_IF_ERROR(co_await recovery_point_.Write(*saved, RecoveryPoint::Names::kSynced));
   }
   co_return weir::Fail(Error::Kind::kUnavailable,
-                       log_.folder + " is whole again, and is read once more for its producers");
+                       log_.folder + " is reopened to rebuild its producer state");
 }
 
 // What is all in its files need not be held in memory.
