@@ -97,6 +97,19 @@ TEST_F(Healing, ALeaderIsMendedWhereTheDamageBeginsBelowTheLogStart) {
   EXPECT_TRUE(cluster.Fetched(1, 2));
 }
 
+TEST_F(Healing, ALogIsReopenedAtOnceWhenABatchThatItSkippedIsDeleted) {
+  for (const int id : {1, 2, 3}) Flip(id);
+  Scrub(2);
+  cluster.world().RunFor(seconds(1));
+  cluster.Kill(2);
+  cluster.Start(2);
+  cluster.world().RunFor(seconds(60));
+  ASSERT_FALSE(cluster.node(2).partition.failure());
+  cluster.node(1).partition.DeleteRecords(Offset(2), seconds(5), [](const auto&) {});
+  EXPECT_TRUE(cluster.world().RunUntil(
+      [&] { return cluster.node(2).partition.failure().has_value(); }, seconds(1)));
+}
+
 TEST_F(Healing, WhoIsDamagedWhereOthersAreWholeMendsOthersWhereItIsWhole) {
   Flip(1, 100);
   Flip(2, 300);

@@ -11,6 +11,14 @@
 #include "storage/partition/words.h"
 
 namespace weir::partition {
+namespace {
+
+// The healer has such a log reopened, so that its clients need not wait for the next upkeep.
+bool AwaitsRebuild(const log::Log& log) {
+  return log.transactions().has_missed() && log.damages().empty();
+}
+
+}  // namespace
 
 Partition::Partition(host::Host host, PartitionId id, NodeId self, std::string folder,
                      PartitionHooks* hooks, FollowerStreams* streams, replica::ReplicaConfig config,
@@ -144,6 +152,7 @@ void Partition::Opened(Result<std::unique_ptr<log::Log>> opened) {
   ApplyWanted();
   if (is_open()) hooks_->Opened(id());
   if (is_open() && !log()->damages().empty()) OnDamaged(log()->damages().front());
+  if (is_open() && AwaitsRebuild(*log())) OnDamaged({});
 }
 
 Offset Partition::retention_limit() const {
@@ -199,6 +208,7 @@ void Partition::OnFailed(const Error& error) { Fail(error); }
 void Partition::OnStartMoved(Offset) {
   Moved();
   following_.AckAnew();
+  if (is_open() && AwaitsRebuild(*log())) OnDamaged({});
 }
 
 void Partition::OnDamaged(const log::Damage&) {
