@@ -15,6 +15,7 @@ namespace {
 
 class ProducerRebuild : public testing::Test, public LogFixture {
  protected:
+  static constexpr size_t kOffsetByte = 7;
   static constexpr size_t kLengthByte = 11;
   static constexpr size_t kMagicByte = 16;
   static constexpr size_t kRecordByte = 64;
@@ -104,6 +105,17 @@ TEST_F(ProducerRebuild, PassesCorruptHeadersBelowTheLogStart) {
   Settle();
   EXPECT_EQ(AbortedCount(), 1U);
   EXPECT_EQ(LastStable(), Offset(8));
+}
+
+TEST_F(ProducerRebuild, PassesARaisedOffsetBelowTheLogStart) {
+  Write("ppptap");
+  ASSERT_TRUE(DeleteBefore(3));
+  CloseWithoutSnapshot();
+  Corrupt(2, kOffsetByte);
+  Open();
+  Settle();
+  EXPECT_EQ(AbortedCount(), 1U);
+  EXPECT_EQ(LastStable(), Offset(6));
 }
 
 TEST_F(ProducerRebuild, EndsATransactionWhoseCorruptMarkerIsDeleted) {

@@ -358,8 +358,7 @@ host::Task<Result<void>> Recovery::Refold(SegmentPointer segment) {
     next = header.end_offset();
   };
   for (uint64_t position = 0; position < fold.bytes;) {
-    auto end = co_await Scan(*records, path, position, fold.bytes, BatchRun::Check::kChecksums,
-                             judge, take);
+    auto end = co_await ScanCheckingGaps(*records, path, position, fold.bytes, next, judge, take);
     if (!end) co_return std::unexpected(end.error());
     if (end->fault.empty()) break;
     auto loaded = co_await LoadIndexes(disk_, folder_.path, indexed, options_.index_interval_bytes);

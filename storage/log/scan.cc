@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <limits>
+#include <optional>
+#include <utility>
 
 namespace weir::log {
 
@@ -67,6 +69,35 @@ host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t fr
     need = kHeaderBytes;
   }
   co_return ScanEnd{position, ""};
+}
+
+host::Task<Result<ScanEnd>> ScanCheckingGaps(FilePointer file, std::string path, uint64_t from,
+                                             uint64_t end, Offset next, EachBatch each,
+                                             TakenBatch taken) {
+  std::optional<std::pair<records::BatchHeader, std::string>> held;
+  bool overlaps = false;
+  const auto release = [&] {
+    if (const auto batch = std::exchange(held, std::nullopt)) taken(batch->first, batch->second);
+  };
+  auto scanned = co_await Scan(
+      file, std::move(path), from, end, BatchRun::Check::kChecksums,
+      [&](const records::BatchHeader& header, uint64_t position) -> std::string {
+        overlaps = held && header.base_offset < next;
+        if (overlaps) return "its offsets overlap those of the next batch";
+        release();
+        return each(header, position);
+      },
+      [&](const records::BatchHeader& header, std::string_view batch) {
+        if (std::exchange(next, header.end_offset()) == header.base_offset)
+          return taken(header, batch);
+        held.emplace(header, batch);
+      });
+  if (scanned && overlaps) {
+    scanned->position -= held->second.size();
+  } else {
+    release();
+  }
+  co_return scanned;
 }
 
 }  // namespace weir::log

@@ -31,4 +31,10 @@ host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t fr
                                  records::BatchRun::Check check, EachBatch each,
                                  TakenBatch taken = nullptr);
 
+// As Scan with checksums, where the batch before `from` ends at `next`. A batch after a gap is
+// taken only if its successor does not overlap it, because the gap may be a corrupt offset.
+host::Task<Result<ScanEnd>> ScanCheckingGaps(FilePointer file, std::string path, uint64_t from,
+                                             uint64_t end, Offset next, EachBatch each,
+                                             TakenBatch taken);
+
 }  // namespace weir::log
