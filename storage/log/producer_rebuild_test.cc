@@ -20,7 +20,8 @@ class ProducerRebuild : public testing::Test, public LogFixture {
   static constexpr size_t kMagicByte = 16;
   static constexpr size_t kRecordByte = 64;
 
-  // One batch for each letter: plain, idempotent, transactional, or an abort marker.
+  // One batch for each letter: plain, idempotent, transactional, or an abort marker. A 'u' is
+  // transactional too, from another producer.
   void Write(std::string_view letters) {
     options.index_interval_bytes = 1;
     Open();
@@ -71,7 +72,7 @@ class ProducerRebuild : public testing::Test, public LogFixture {
     if (letter == 'a') return records::BatchOf({{ProducerId(1), ProducerEpoch(0)}, false}, {0});
     records::BatchBuilder builder;
     builder.Add({0}, std::nullopt, "value");
-    builder.SetProducer(ProducerId(1), ProducerEpoch(0), 0);
+    builder.SetProducer(ProducerId(letter == 'u' ? 3 : 1), ProducerEpoch(0), 0);
     builder.SetAttributes(records::kTransactionalBit);
     return builder.Build();
   }
@@ -116,6 +117,20 @@ TEST_F(ProducerRebuild, PassesARaisedOffsetBelowTheLogStart) {
   Settle();
   EXPECT_EQ(AbortedCount(), 1U);
   EXPECT_EQ(LastStable(), Offset(6));
+}
+
+TEST_F(ProducerRebuild, EndsATransactionWhoseMarkerARepairLeavesOut) {
+  options.roll.bytes = 400;
+  Write("tauppp");
+  ASSERT_TRUE(DeleteBefore(2));
+  Close();
+  Corrupt(1);
+  Corrupt(2);
+  Open();
+  ASSERT_FALSE(Read(2, 3));
+  Repair(2);
+  Settle();
+  EXPECT_EQ(LastStable(), Offset(2));
 }
 
 TEST_F(ProducerRebuild, EndsATransactionWhoseCorruptMarkerIsDeleted) {

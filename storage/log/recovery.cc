@@ -300,6 +300,8 @@ host::Task<Result<void>> Recovery::TakeSegments() {
 }
 
 void Recovery::AddDamage(Damage damage) {
+  // The diagnosis must find out that the range also holds deleted batches.
+  if (damage.from < found_.start) damage.bytes = 0;
   damage.from = std::max(damage.from, found_.start);
   if (damage.from >= damage.to) return;
   for (const Damage& known : found_.damages) {

@@ -259,14 +259,18 @@ host::Task<Result<void>> Mender::Splice(Gathered all) {
                     .layout = log_.segments.seen().layout};
   fresh.has_new_transactions =
       fresh.mended.size() != damage.bytes && HasTransactionalRecords(fresh.mended);
+  // No replica sends deleted batches. One may have been a marker, so the batches before them go
+  // too.
+  const bool drops_front = damage.from < log_.ends.start && log_.folds.transactions.has_any();
+  const uint64_t front = drops_front ? 0 : damage.position;
   for (Damage other : log_.damages.all()) {
     if (other == damage || other.file != damage.file) continue;
     if (other.position > damage.position) {
-      other.position = other.position - damage.bytes + fresh.mended.size();
+      other.position += front + fresh.mended.size() - damage.position - damage.bytes;
     }
     fresh.damages.push_back(std::move(other));
   }
-  auto wrote = co_await WriteSpliced(segment, damage, fresh);
+  auto wrote = co_await WriteSpliced(segment, front, damage, fresh);
   if (!wrote) {
     // There may be no room for it.
     std::ignore = co_await RemovePath(log_.host.disk, fresh.path);
@@ -279,7 +283,7 @@ host::Task<Result<void>> Mender::Splice(Gathered all) {
   co_return replaced;
 }
 
-host::Task<Result<void>> Mender::WriteSpliced(SegmentPointer segment, Damage damage,
+host::Task<Result<void>> Mender::WriteSpliced(SegmentPointer segment, uint64_t front, Damage damage,
                                               Replacement fresh) {
   auto source = co_await files_.Reader(segment);
   if (!source) co_return std::unexpected(source.error());
@@ -287,7 +291,7 @@ host::Task<Result<void>> Mender::WriteSpliced(SegmentPointer segment, Damage dam
   if (!target) co_return std::unexpected(target.error());
   uint64_t end = 0;
   auto done = co_await TruncateFile(*target, 0);
-  if (done) done = co_await CopyTo(*target, &end, *source, 0, damage.position);
+  if (done) done = co_await CopyTo(*target, &end, *source, 0, front);
   if (done && !fresh.mended.empty()) {
     done = co_await WriteFile(*target, end, Pieces(1, fresh.mended));
   }

@@ -53,7 +53,9 @@ class Mender {
   host::Task<Result<void>> WriteMended(Bytes batches, Offset end);
   host::Task<Result<void>> Gather(Bytes batches, Offset end);
   host::Task<Result<void>> Splice(Gathered all);
-  host::Task<Result<void>> WriteSpliced(SegmentPointer segment, Damage damage, Replacement fresh);
+  // Writes the segment's first `front` bytes, the repair, and all that follows the damage.
+  host::Task<Result<void>> WriteSpliced(SegmentPointer segment, uint64_t front, Damage damage,
+                                        Replacement fresh);
 
   LogState& log_;
   SegmentFiles& files_;
