@@ -33,4 +33,37 @@ host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
   co_return end;
 }
 
+host::Task<Result<void>> ScanIntact(FilePointer file, std::string path, Offset base,
+                                    IntactScan scan) {
+  Predecessor last{scan.from.offset, scan.epoch};
+  const auto judge = [&](const records::BatchHeader& header, uint64_t) -> std::string {
+    std::string fault = OutOfPlace(header, base, last.end);
+    if (!fault.empty()) return fault;
+    if (header.end_offset() > scan.end.offset) return "it belongs to another file";
+    if (header.leader_epoch < last.epoch) {
+      return "its leader epoch is below that of the batch before it";
+    }
+    return "";
+  };
+  const auto may_follow = [&](const records::BatchHeader& header, uint64_t position) {
+    return header.base_offset > last.end && judge(header, position).empty();
+  };
+  const auto take = [&](const records::BatchHeader& header, std::string_view batch) {
+    last.Take(header);
+    scan.taken(header, batch);
+  };
+  for (uint64_t position = scan.from.position; position < scan.end.position;) {
+    auto end = co_await ScanConfirmed(file, path, position, scan.end.position, last, judge, take);
+    if (!end) co_return std::unexpected(end.error());
+    if (end->fault.empty()) break;
+    auto indexes = co_await scan.load_indexes();
+    if (!indexes) co_return std::unexpected(indexes.error());
+    auto intact = co_await NextIntactBatch(file, *indexes, end->position, scan.end, may_follow);
+    if (!intact) co_return std::unexpected(intact.error());
+    scan.skipped(DamageAt(path, end->position, last.end, intact->offset, end->fault));
+    position = intact->position;
+  }
+  co_return Result<void>();
+}
+
 }  // namespace weir::log

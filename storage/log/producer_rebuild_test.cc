@@ -119,6 +119,29 @@ TEST_F(ProducerRebuild, PassesARaisedOffsetBelowTheLogStart) {
   EXPECT_EQ(LastStable(), Offset(6));
 }
 
+TEST_F(ProducerRebuild, PassesARaisedOffsetInATruncation) {
+  Write("pptapi");
+  Close();
+  Corrupt(1, kOffsetByte - 2);
+  Open();
+  ASSERT_TRUE(Truncate(5));
+  Repair(1);
+  Settle();
+  EXPECT_EQ(AbortedCount(), 1U);
+  EXPECT_EQ(LastStable(), Offset(5));
+}
+
+TEST_F(ProducerRebuild, PassesACorruptHeaderBelowTheLogStartInATruncation) {
+  Write("ppptapi");
+  ASSERT_TRUE(DeleteBefore(3));
+  Close();
+  Corrupt(1, kMagicByte);
+  Open();
+  ASSERT_TRUE(Truncate(6));
+  EXPECT_EQ(AbortedCount(), 1U);
+  EXPECT_EQ(LastStable(), Offset(6));
+}
+
 TEST_F(ProducerRebuild, EndsATransactionWhoseMarkerARepairLeavesOut) {
   options.roll.bytes = 400;
   Write("tauppp");

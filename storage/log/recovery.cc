@@ -81,8 +81,7 @@ class Recovery {
   host::Task<Result<void>> TakeGrown(Offset base, Offset next);
   // Brings folds that are not known up to the recovery point.
   host::Task<Result<void>> Refold(SegmentPointer segment);
-  // Why a batch of `fold` cannot follow one that ends at `next`; empty where it can.
-  std::string WhyNotNext(const BatchHeader& header, const SegmentFold& fold, Offset next) const;
+  host::Task<Result<std::shared_ptr<const Indexes>>> IndexesOf(SegmentPointer segment);
   // The producer state does without the batches in [from, to).
   void Skip(Offset from, Offset to);
   void AddDamage(Damage damage);
@@ -343,49 +342,31 @@ host::Task<Result<void>> Recovery::Refold(SegmentPointer segment) {
   std::string path = RecordsPath(fold.base);
   auto records = co_await OpenFile(disk_, path, host::OpenMode::kRead);
   if (!records) co_return std::unexpected(records.error());
+  IntactScan scan{.from = {0, fold.base}, .end = {fold.bytes, fold.end}};
+  if (refolds_epochs_) scan.epoch = found_.epochs.latest().value_or(LeaderEpoch(INT32_MIN));
   // The indexes are loaded into a copy, so that the log does not open with them in memory.
-  const auto indexed = std::make_shared<Segment>(*segment);
-  Offset next = fold.base;
-  const auto judge = [&](const BatchHeader& header, uint64_t) {
-    return WhyNotNext(header, fold, next);
+  scan.load_indexes = [this, copy = std::make_shared<Segment>(*segment)] {
+    return IndexesOf(copy);
   };
-  const auto may_follow = [&](const BatchHeader& header, uint64_t) {
-    return header.base_offset > next && WhyNotNext(header, fold, next).empty();
-  };
-  const auto take = [&](const BatchHeader& header, std::string_view batch) {
+  scan.taken = [&](const BatchHeader& header, std::string_view batch) {
     if (refolds_epochs_ && header.leader_epoch >= LeaderEpoch(0)) {
       found_.epochs.Assign(header.leader_epoch, header.base_offset);
     }
     if (header.base_offset >= producers_from_) found_.writers.Apply(header, batch);
-    next = header.end_offset();
   };
-  for (uint64_t position = 0; position < fold.bytes;) {
-    auto end = co_await ScanCheckingGaps(*records, path, position, fold.bytes, next, judge, take);
-    if (!end) co_return std::unexpected(end.error());
-    if (end->fault.empty()) break;
-    auto loaded = co_await LoadIndexes(disk_, folder_.path, indexed, options_.index_interval_bytes);
-    if (!loaded) co_return std::unexpected(loaded.error());
-    auto intact = co_await NextIntactBatch(*records, indexed->indexes, end->position,
-                                           {fold.bytes, fold.end}, may_follow);
-    if (!intact) co_return std::unexpected(intact.error());
-    if (intact->offset > found_.start)
-      AddDamage(DamageAt(path, end->position, next, fold.end, end->fault));
-    if (intact->offset > producers_from_) Skip(next, intact->offset);
-    position = intact->position;
-  }
-  co_return Result<void>();
+  scan.skipped = [&](Damage damage) {
+    if (damage.to > producers_from_) Skip(damage.from, damage.to);
+    if (damage.to <= found_.start) return;
+    damage.to = fold.end;
+    AddDamage(std::move(damage));
+  };
+  co_return co_await ScanIntact(*records, path, fold.base, std::move(scan));
 }
 
-std::string Recovery::WhyNotNext(const BatchHeader& header, const SegmentFold& fold,
-                                 Offset next) const {
-  std::string fault = OutOfPlace(header, fold.base, next);
-  if (!fault.empty()) return fault;
-  if (header.end_offset() > fold.end) return "it belongs to another file";
-  const auto latest = found_.epochs.latest();
-  if (refolds_epochs_ && latest && header.leader_epoch < *latest) {
-    return "its leader epoch is below that of the batch before it";
-  }
-  return "";
+host::Task<Result<std::shared_ptr<const Indexes>>> Recovery::IndexesOf(SegmentPointer segment) {
+  auto loaded = co_await LoadIndexes(disk_, folder_.path, segment, options_.index_interval_bytes);
+  if (!loaded) co_return std::unexpected(loaded.error());
+  co_return segment->indexes;
 }
 
 void Recovery::Skip(Offset from, Offset to) {

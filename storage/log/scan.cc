@@ -11,6 +11,29 @@ namespace weir::log {
 using records::BatchRun;
 using records::kHeaderBytes;
 
+namespace {
+
+bool FollowsGap(const Predecessor& last, const records::BatchHeader& header) {
+  return header.base_offset > last.end;
+}
+
+bool BeginsEpoch(const Predecessor& last, const records::BatchHeader& header) {
+  return last.epoch && header.leader_epoch > *last.epoch;
+}
+
+std::string Contradiction(const Predecessor& last, const records::BatchHeader& header,
+                          const records::BatchHeader& next) {
+  if (FollowsGap(last, header) && next.base_offset < header.end_offset()) {
+    return "its offsets overlap those of the next batch";
+  }
+  if (BeginsEpoch(last, header) && next.leader_epoch < header.leader_epoch) {
+    return "its leader epoch is above that of the next batch";
+  }
+  return "";
+}
+
+}  // namespace
+
 std::string OutOfPlace(const records::BatchHeader& header, Offset base, Offset next) {
   if (header.base_offset < next) return "its offset goes back";
   // Kafka's indexes have 32 bits for an offset.
@@ -71,28 +94,31 @@ host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t fr
   co_return ScanEnd{position, ""};
 }
 
-host::Task<Result<ScanEnd>> ScanCheckingGaps(FilePointer file, std::string path, uint64_t from,
-                                             uint64_t end, Offset next, EachBatch each,
-                                             TakenBatch taken) {
+host::Task<Result<ScanEnd>> ScanConfirmed(FilePointer file, std::string path, uint64_t from,
+                                          uint64_t end, Predecessor last, EachBatch each,
+                                          TakenBatch taken) {
   std::optional<std::pair<records::BatchHeader, std::string>> held;
-  bool overlaps = false;
+  std::string contradiction;
+  const auto take = [&](const records::BatchHeader& header, std::string_view batch) {
+    last.Take(header);
+    taken(header, batch);
+  };
   const auto release = [&] {
-    if (const auto batch = std::exchange(held, std::nullopt)) taken(batch->first, batch->second);
+    if (const auto batch = std::exchange(held, std::nullopt)) take(batch->first, batch->second);
   };
   auto scanned = co_await Scan(
       file, std::move(path), from, end, BatchRun::Check::kChecksums,
       [&](const records::BatchHeader& header, uint64_t position) -> std::string {
-        overlaps = held && header.base_offset < next;
-        if (overlaps) return "its offsets overlap those of the next batch";
+        if (held) contradiction = Contradiction(last, held->first, header);
+        if (!contradiction.empty()) return contradiction;
         release();
         return each(header, position);
       },
       [&](const records::BatchHeader& header, std::string_view batch) {
-        if (std::exchange(next, header.end_offset()) == header.base_offset)
-          return taken(header, batch);
+        if (!FollowsGap(last, header) && !BeginsEpoch(last, header)) return take(header, batch);
         held.emplace(header, batch);
       });
-  if (scanned && overlaps) {
+  if (scanned && !contradiction.empty()) {
     scanned->position -= held->second.size();
   } else {
     release();

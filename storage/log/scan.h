@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "common/records/batch.h"
@@ -31,10 +32,21 @@ host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t fr
                                  records::BatchRun::Check check, EachBatch each,
                                  TakenBatch taken = nullptr);
 
-// As Scan with checksums, where the batch before `from` ends at `next`. A batch after a gap is
-// taken only if its successor does not overlap it, because the gap may be a corrupt offset.
-host::Task<Result<ScanEnd>> ScanCheckingGaps(FilePointer file, std::string path, uint64_t from,
-                                             uint64_t end, Offset next, EachBatch each,
-                                             TakenBatch taken);
+// The batch before the next one. Without an epoch, leader epochs are not compared.
+struct Predecessor {
+  Offset end;
+  std::optional<LeaderEpoch> epoch;
+
+  void Take(const records::BatchHeader& header) {
+    end = header.end_offset();
+    if (epoch) epoch = header.leader_epoch;
+  }
+};
+
+// As Scan with checksums. A gap or a new leader epoch may be a corrupt header, so such a batch is
+// taken only if its successor does not contradict it.
+host::Task<Result<ScanEnd>> ScanConfirmed(FilePointer file, std::string path, uint64_t from,
+                                          uint64_t end, Predecessor last, EachBatch each,
+                                          TakenBatch taken);
 
 }  // namespace weir::log

@@ -40,6 +40,10 @@ host::Task<Result<ScanEnd>> ScanAround(FilePointer file, std::string path, uint6
   co_return co_await scan_to(to);
 }
 
+host::Task<Result<std::shared_ptr<const Indexes>>> Loaded(std::shared_ptr<const Indexes> indexes) {
+  co_return indexes;
+}
+
 bool IsDamaged(const std::vector<Damage>& damages, uint64_t position) {
   return std::ranges::any_of(damages, [&](const Damage& damage) {
     return damage.position <= position && position < damage.position + damage.bytes;
@@ -248,37 +252,26 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
     SegmentPointer at = all[i];
     if (at->end() <= from) continue;
     if (auto loaded = co_await files_.Load(at); !loaded) co_return std::unexpected(loaded.error());
-    const uint64_t begin = at->base() < from ? at->indexes->offsets.Floor(from) : 0;
+    const std::shared_ptr<const Indexes> indexes = at->indexes;
+    const uint64_t begin = at->base() < from ? indexes->offsets.Floor(from) : 0;
     auto reader = co_await files_.Reader(at);
     if (!reader) co_return std::unexpected(reader.error());
-    const uint64_t to = i == segment ? kept.segment->bytes() : at->bytes();
-    Offset next = at->base();
-    uint64_t position = 0;
-    auto end = co_await ScanAround(
-        *reader, log_.RecordsPath(at->base()), std::min(begin, to), to, kept.damages,
-        {.each = [&](const BatchHeader& header, uint64_t batch_position) -> std::string {
-           position = batch_position;
-           std::string fault = OutOfPlace(header, at->base(), next);
-           if (!fault.empty()) return fault;
-           next = header.end_offset();
-           return "";
-         },
-         .taken =
-             [&](const BatchHeader& header, std::string_view batch) {
-               if (header.base_offset < from) return;
-               const auto intact = records::ParseBatch(batch);
-               if (intact) return writers.Apply(header, batch);
-               if (header.end_offset() <= log_.ends.start)
-                 return writers.transactions.MissDeleted();
-               writers.transactions.Miss(header.base_offset);
-               log_.Report(DamageAt(log_.RecordsPath(at->base()), position,
-                                    std::max(at->base(), log_.ends.start), at->end(),
-                                    intact.error().message));
-             },
-         .skipped = [&](const Damage& damage) { writers.transactions.Miss(damage.from); }});
-    if (!end) co_return std::unexpected(end.error());
-    // What is damaged is no longer known; what follows it is.
-    if (!end->fault.empty()) writers.transactions.Miss(next);
+    const Segment& last = i == segment ? *kept.segment : *at;
+    IntactScan scan{.from = {begin, at->base()}, .end = {last.bytes(), last.end()}};
+    scan.load_indexes = [indexes] { return Loaded(indexes); };
+    scan.taken = [&](const BatchHeader& header, std::string_view batch) {
+      if (header.base_offset >= from) writers.Apply(header, batch);
+    };
+    scan.skipped = [&](Damage damage) {
+      if (damage.to <= from) return;
+      if (damage.to <= log_.ends.start) return writers.transactions.MissDeleted();
+      damage.from = std::max(damage.from, from);
+      writers.transactions.Miss(damage.from);
+      damage.from = std::max(damage.from, log_.ends.start);
+      log_.Report(damage);
+    };
+    CO_RETURN_IF_ERROR(
+        co_await ScanIntact(*reader, log_.RecordsPath(at->base()), at->base(), std::move(scan)));
   }
   co_return std::move(writers);
 }
