@@ -20,7 +20,6 @@ namespace weir::log {
 namespace {
 
 using records::BatchHeader;
-using records::BatchRun;
 
 std::string Number(int64_t value) { return std::to_string(value); }
 
@@ -44,7 +43,6 @@ host::Task<Result<void>> WriteAgain(FilePointer file, uint64_t from, uint64_t to
   co_return Result<void>();
 }
 
-// One folder's recovery; lives in the frame of Recover.
 // Whether the journal has at least `bytes` of batches from `from` on.
 bool Restores(const journal::Tail& journaled, Offset from, uint64_t bytes) {
   if (journaled.empty() || journaled.front().base > from) return false;
@@ -55,6 +53,14 @@ bool Restores(const journal::Tail& journaled, Offset from, uint64_t bytes) {
   return restored >= bytes;
 }
 
+// Whether the journal has another batch than this one behind `end`. Its checksums cover the header.
+bool Contradicts(const journal::Tail& journaled, Offset end, const BatchHeader& header) {
+  const auto extent = std::ranges::upper_bound(journaled, end, {}, &journal::Extent::end);
+  return extent != journaled.end() && extent->base <= end &&
+         (extent->end != header.end_offset() || extent->epoch != header.leader_epoch);
+}
+
+// One folder's recovery; lives in the frame of Recover.
 class Recovery {
  public:
   Recovery(host::Disk& disk, WallTime now, LogOptions options, journal::Tail journaled,
@@ -93,7 +99,12 @@ class Recovery {
   // Passes over what is damaged, for as long as whole batches follow upon it.
   host::Task<Result<ScanEnd>> PassRot(FilePointer records, uint64_t size, SegmentPointer segment,
                                       ScanEnd end, bool is_last);
-  std::string Take(const BatchHeader& header, Segment& segment);
+  // Why the batch cannot come next above the recovery point; empty where it can.
+  std::string WhyNotNext(const BatchHeader& header, const Segment& segment) const;
+  void Take(const BatchHeader& header, std::string_view batch, Segment& segment);
+  LeaderEpoch EpochBefore(Offset offset) const {
+    return found_.epochs.EpochAt(offset - int64_t{1}).value_or(LeaderEpoch(0));
+  }
   host::Task<Result<void>> CutTail(SegmentPointer segment, uint64_t clean_bytes);
   host::Task<Result<void>> DropAll();
   host::Task<Result<void>> DropSnapshotsAbove(Offset end);
@@ -471,12 +482,11 @@ host::Task<Result<ScanEnd>> Recovery::ScanGrown(FilePointer records, uint64_t si
 
 host::Task<Result<ScanEnd>> Recovery::ScanOn(FilePointer records, uint64_t size,
                                              SegmentPointer segment) {
-  co_return co_await Scan(
-      records, RecordsPath(segment->base()), segment->bytes(), size, BatchRun::Check::kChecksums,
-      [&](const BatchHeader& header, uint64_t) { return Take(header, *segment); },
-      [&](const BatchHeader& header, std::string_view batch) {
-        if (!PLANTED_BUG("log: recovery forgets producers")) found_.writers.Apply(header, batch);
-      });
+  co_return co_await ScanConfirmed(
+      records, RecordsPath(segment->base()), segment->bytes(), size,
+      {found_.end, EpochBefore(found_.end)},
+      [&](const BatchHeader& header, uint64_t) { return WhyNotNext(header, *segment); },
+      [&](const BatchHeader& header, std::string_view batch) { Take(header, batch, *segment); });
 }
 
 host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size,
@@ -510,7 +520,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
   co_return end;
 }
 
-std::string Recovery::Take(const BatchHeader& header, Segment& segment) {
+std::string Recovery::WhyNotNext(const BatchHeader& header, const Segment& segment) const {
   if (header.base_offset < found_.end || (header.base_offset > found_.end && !may_have_gaps())) {
     return "a batch begins at offset " + Number(header.base_offset.value()) + ", and the next is " +
            Number(found_.end.value());
@@ -519,16 +529,23 @@ std::string Recovery::Take(const BatchHeader& header, Segment& segment) {
     return fault;
   }
   if (segment.bytes() + header.size() > INT32_MAX) return "the file is larger than any may be";
-  // An epoch that begins here was of a log that is empty, or that was cut.
-  found_.epochs.TruncateTo(header.base_offset);
-  if (header.leader_epoch < found_.epochs.latest().value_or(LeaderEpoch(0))) {
+  if (header.leader_epoch < EpochBefore(header.base_offset)) {
     return "a batch has leader epoch " + Number(header.leader_epoch.value()) +
            ", which is below that of the batch before it";
   }
+  if (Contradicts(journaled_, found_.end, header)) {
+    return "a batch has another offset or leader epoch than in the journal";
+  }
+  return "";
+}
+
+void Recovery::Take(const BatchHeader& header, std::string_view batch, Segment& segment) {
   segment.file.fold.Add(header, options_.index_interval_bytes, segment.indexes.get());
+  // An epoch that begins here was of a log that is empty, or that was cut.
+  found_.epochs.TruncateTo(header.base_offset);
   found_.epochs.Assign(header.leader_epoch, header.base_offset);
   found_.end = header.end_offset();
-  return "";
+  if (!PLANTED_BUG("log: recovery forgets producers")) found_.writers.Apply(header, batch);
 }
 
 // What was found may be in the page cache alone, and what is cut must not come back.

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// No checksum covers a batch's offset, length and leader epoch, and above the recovery point no
+// index does either. Corruption there must not cost the intact batches behind it.
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "storage/log/folder.h"
+#include "storage/log/log_fixture.h"
+
+namespace weir::log {
+namespace {
+
+constexpr size_t kStampedBits = 8 * records::kStampedBytes;
+
+// Seven batches of two records each. The last four have the next leader epoch.
+class CrashedLog : public LogFixture {
+ public:
+  static constexpr size_t kBatches = 7;
+  static constexpr int64_t kEnd = 2 * kBatches;
+
+  explicit CrashedLog(bool compacted, Flush flush = Flush::kFiles)
+      : LogFixture({.compacted = compacted}, 1, flush) {
+    Open();
+    for (size_t i = 0; i < kBatches; ++i) {
+      EXPECT_TRUE(Append(BatchOf(std::to_string(i), 2), i < 3 ? 2 : 3));
+      world.RunAll();
+    }
+    intact_ = File();
+    epochs_ = log->epochs();
+    // The process is killed, and the page cache stays.
+    log.reset();
+    journal.reset();
+  }
+  void Flip(size_t batch, size_t bit) {
+    char& byte = File().at((batch * BatchBytes()) + (bit / 8));
+    byte = static_cast<char>(byte ^ (1 << (bit % 8)));
+  }
+  void Repair() {
+    const auto damage = Diagnose();
+    ASSERT_TRUE(damage) << damage.error();
+    const Damage range = damage->value_or(Damage());
+    if (range.from == range.to) return;
+    ASSERT_LE(range.bytes, 2 * BatchBytes());
+    if (options.compacted) Upkeep(0);
+    const auto mended = Mend(Bytes::FromString(intact_.substr(range.position, range.bytes)));
+    ASSERT_TRUE(mended) << mended.error();
+  }
+  void ExpectIntact() {
+    EXPECT_EQ(log->end(), Offset(kEnd));
+    EXPECT_EQ(File(), intact_);
+    EXPECT_EQ(log->epochs(), epochs_);
+    EXPECT_EQ(Values().size(), size_t{kEnd});
+  }
+
+ private:
+  std::string& File() { return *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0))); }
+  size_t BatchBytes() const { return intact_.size() / kBatches; }
+
+  std::string intact_;
+  LeaderEpochs epochs_;
+};
+
+TEST(CorruptTail, KeepsTheBatchesBehindACorruptHeader) {
+  for (const bool compacted : {false, true}) {
+    for (const size_t batch : {0U, 1U, 4U, 5U}) {
+      for (size_t bit = 0; bit < kStampedBits; ++bit) {
+        // The epoch of a log's first batch has no lower bound. A conflict of two epochs casts doubt
+        // on both batches, so it needs a third behind them.
+        const bool is_epoch = bit >= 8 * records::kLengthCountsFrom;
+        if (is_epoch && (batch == 0 || batch == 5)) continue;
+        SCOPED_TRACE(testing::Message() << compacted << ": bit " << bit << " of batch " << batch);
+        CrashedLog t(compacted);
+        t.Flip(batch, bit);
+        t.Open();
+        ASSERT_EQ(t.log->end(), Offset(CrashedLog::kEnd));
+        t.Repair();
+        t.ExpectIntact();
+        if (HasFailure()) return;
+      }
+    }
+  }
+}
+
+TEST(CorruptTail, IsRestoredFromTheJournal) {
+  for (size_t batch = 0; batch < CrashedLog::kBatches; ++batch) {
+    for (size_t bit = 0; bit < kStampedBits; ++bit) {
+      SCOPED_TRACE(testing::Message() << "bit " << bit << " of batch " << batch);
+      CrashedLog t(/*compacted=*/true, Flush::kJournal);
+      t.Flip(batch, bit);
+      ASSERT_TRUE(t.TryOpen());
+      t.ExpectIntact();
+      if (HasFailure()) return;
+    }
+  }
+}
+
+TEST(CorruptTail, AnOffsetThatLacksItsFirstSectorIsATornTail) {
+  constexpr size_t kSectorBytes = 512;
+  constexpr size_t kLost = sizeof(int64_t) - 1;
+  LogFixture t;
+  t.Open();
+  ASSERT_TRUE(
+      t.Wait<Result<void>>([&](auto done) { t.log->Restart(Offset(300), std::move(done)); }));
+  const size_t overhead = BatchOf(std::string(300, 'a')).size() - 300;
+  ASSERT_TRUE(t.Append(BatchOf(std::string(kSectorBytes - kLost - overhead, 'a'))));
+  for (const char* value : {"b", "c"}) ASSERT_TRUE(t.Append(BatchOf(value)));
+  t.world.RunAll();
+  t.Crash();
+  t.world.Find(std::string(kFolder) + "/" + RecordsName(Offset(300)))
+      ->replace(kSectorBytes - kLost, kLost, kLost, '\0');
+  t.Open();
+  EXPECT_EQ(t.log->end(), Offset(301));
+  EXPECT_TRUE(t.log->damages().empty());
+}
+
+}  // namespace
+}  // namespace weir::log
