@@ -96,6 +96,21 @@ TEST(CorruptTail, IsRestoredFromTheJournal) {
   }
 }
 
+TEST(CorruptTail, ATruncationKeepsNoGapThatTheLastOffsetMayHaveCaused) {
+  for (const int64_t last : {0, 1}) {
+    LogFixture t({.compacted = true});
+    t.Open();
+    for (int64_t i = 0; i <= last; ++i) ASSERT_TRUE(t.Append(BatchOf("value")));
+    t.world.RunAll();
+    t.Crash();
+    std::string& file = *t.world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
+    file.at(file.size() - BatchOf("value").size() + sizeof(int64_t) - 2) ^= 1;
+    t.Open();
+    ASSERT_TRUE(t.Truncate(40));
+    EXPECT_EQ(t.log->end(), Offset(last));
+  }
+}
+
 TEST(CorruptTail, AnOffsetThatLacksItsFirstSectorIsATornTail) {
   constexpr size_t kSectorBytes = 512;
   constexpr size_t kLost = sizeof(int64_t) - 1;

@@ -129,16 +129,20 @@ host::Task<Result<Cutter::Part>> Cutter::PartBelow(SegmentPointer segment, Offse
   while (from > 0 && IsDamaged(damages, from)) from = fold.Rewind(from, indexes);
   const std::optional<Offset> indexed = indexes.offsets.LastOf(from);
   const WallTime largest = segment->file.fold.largest;
+  const Offset log_end = log_.ends.end;
   // The boundary is the front of the batch that holds `end`, or the end of what is whole.
   bool is_found = false;
   bool is_contiguous = true;
   auto scanned = co_await ScanAround(
       *reader, log_.RecordsPath(segment->base()), from, limit, std::move(damages),
       {.each = [&](const BatchHeader& header, uint64_t position) -> std::string {
-         is_contiguous &= indexed && position == from ? header.last_offset() == *indexed
-                                                      : header.base_offset == fold.end;
+         const bool is_indexed = indexed && position == from;
+         is_contiguous &=
+             is_indexed ? header.last_offset() == *indexed : header.base_offset == fold.end;
          if (header.end_offset() <= end) return OutOfPlace(header, fold.base, fold.end);
-         part.end = std::min(end, header.base_offset);
+         // No successor confirms the offset of the last batch, so a gap before it may be false.
+         const bool is_last = position + header.size() == limit && header.end_offset() == log_end;
+         part.end = std::min(end, is_last && !is_indexed ? fold.end : header.base_offset);
          is_found = true;
          return "the boundary";
        },
