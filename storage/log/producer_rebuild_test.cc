@@ -131,6 +131,16 @@ TEST_F(ProducerRebuild, PassesARaisedOffsetInATruncation) {
   EXPECT_EQ(LastStable(), Offset(5));
 }
 
+TEST_F(ProducerRebuild, NoticesALoweredOffsetBehindTheSnapshotInATruncation) {
+  Write("ppp");
+  Close();
+  Write("tpppi");
+  Corrupt(3, kOffsetByte);
+  ASSERT_TRUE(Truncate(7));
+  EXPECT_EQ(log->damages().size(), 1U);
+  EXPECT_EQ(log->transactions().facts().unsure_from, Offset(3));
+}
+
 TEST_F(ProducerRebuild, PassesACorruptHeaderBelowTheLogStartInATruncation) {
   Write("ppptapi");
   ASSERT_TRUE(DeleteBefore(3));

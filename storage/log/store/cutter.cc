@@ -44,6 +44,21 @@ host::Task<Result<std::shared_ptr<const Indexes>>> Loaded(std::shared_ptr<const 
   co_return indexes;
 }
 
+// Where to scan from for `offset`. The batch's offset comes from the index, so that a scan can
+// verify the one in its header.
+host::Task<Result<WholeBatch>> IndexedBatchBefore(FilePointer file,
+                                                  std::shared_ptr<const Indexes> indexes,
+                                                  Offset base, Offset offset) {
+  const uint64_t position = base < offset ? indexes->offsets.Floor(offset) : 0;
+  const std::optional<Offset> last = indexes->offsets.LastOf(position);
+  if (!last) co_return WholeBatch{position, base};
+  const auto bytes = co_await ReadFile(file, position, records::kHeaderBytes);
+  if (!bytes) co_return std::unexpected(bytes.error());
+  const auto header = records::ParseHeader(bytes->view());
+  if (!header) co_return WholeBatch{position, base};
+  co_return WholeBatch{position, std::max(base, *last - int64_t{header->last_offset_delta})};
+}
+
 bool IsDamaged(const std::vector<Damage>& damages, uint64_t position) {
   return std::ranges::any_of(damages, [&](const Damage& damage) {
     return damage.position <= position && position < damage.position + damage.bytes;
@@ -257,11 +272,12 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
     if (at->end() <= from) continue;
     if (auto loaded = co_await files_.Load(at); !loaded) co_return std::unexpected(loaded.error());
     const std::shared_ptr<const Indexes> indexes = at->indexes;
-    const uint64_t begin = at->base() < from ? indexes->offsets.Floor(from) : 0;
     auto reader = co_await files_.Reader(at);
     if (!reader) co_return std::unexpected(reader.error());
+    const auto first = co_await IndexedBatchBefore(*reader, indexes, at->base(), from);
+    if (!first) co_return std::unexpected(first.error());
     const Segment& last = i == segment ? *kept.segment : *at;
-    IntactScan scan{.from = {begin, at->base()}, .end = {last.bytes(), last.end()}};
+    IntactScan scan{.from = *first, .end = {last.bytes(), last.end()}};
     scan.load_indexes = [indexes] { return Loaded(indexes); };
     scan.taken = [&](const BatchHeader& header, std::string_view batch) {
       if (header.base_offset >= from) writers.Apply(header, batch);
