@@ -96,6 +96,16 @@ TEST(CorruptTail, IsRestoredFromTheJournal) {
   }
 }
 
+TEST(CorruptTail, IsRepairedAtOnceInACompactedLogThatIsWritten) {
+  CrashedLog t(/*compacted=*/true);
+  t.Flip(1, 8 * records::kHeaderBytes);
+  t.Open();
+  ASSERT_TRUE(t.Append(BatchOf("later"), 3));
+  t.world.RunAll();
+  t.Repair();
+  EXPECT_TRUE(t.log->damages().empty());
+}
+
 TEST(CorruptTail, ATruncationKeepsNoGapThatTheLastOffsetMayHaveCaused) {
   for (const int64_t last : {0, 1}) {
     LogFixture t({.compacted = true});

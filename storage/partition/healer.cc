@@ -147,7 +147,8 @@ void Healer::Copied(LeaderEpoch epoch, NodeId from, const host::CallStatus& stat
 
 void Healer::Mended(NodeId from, size_t bytes, const Result<void>& mended) {
   if (!mended) {
-    return Later("what node " + std::to_string(from.value()) + " has is " + mended.error().message);
+    return Later("the repair with the batches of node " + std::to_string(from.value()) +
+                 " has failed: " + mended.error().message);
   }
   mended_bytes_ += bytes;
   LOG(INFO) << *present_ << ": " << bytes << " damaged bytes are replaced by those of node "

@@ -36,7 +36,13 @@ host::Task<void> Upkeep::Run(Offset limit, std::optional<WallTime> now) {
 }
 
 bool Upkeep::IsCheckpointDue() const {
-  return !recovery_point_.has_mark() && !recovery_point_.IsYoung();
+  if (recovery_point_.has_mark()) return false;
+  // A repair can rewrite a segment only below the recovery point.
+  const std::optional<Checkpoint>& checkpoint = recovery_point_.checkpoint();
+  const auto is_above = [&](const Damage& damage) {
+    return !checkpoint || damage.to > checkpoint->end;
+  };
+  return !recovery_point_.IsYoung() || std::ranges::any_of(log_.damages.all(), is_above);
 }
 
 // Thousands of logs can be due at once, and producers' syncs would queue behind all of theirs.
