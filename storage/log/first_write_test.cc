@@ -35,7 +35,7 @@ TEST(FirstWrite, LeavesTheTopicIdToTheFirstCheckpointEvenAfterACrash) {
   t.Open();
   ASSERT_TRUE(t.Append(BatchOf("a")));
   t.world.RunAll();
-  EXPECT_EQ(t.world.syncs, 1) << "only the segment is synced";
+  EXPECT_EQ(t.world.syncs, 2) << "only the segment and the tail index are synced";
   t.Crash();
   t.Open();
   t.world.Pass(t.options.recovery_age);

@@ -12,6 +12,7 @@
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/offset_gaps.h"
 #include "storage/log/scan.h"
+#include "storage/log/tail_index.h"
 
 namespace weir::log {
 namespace {
@@ -31,6 +32,7 @@ class Tidying {
   host::Task<Result<void>> FinishSwap(Offset base, Offset end);
   host::Task<Result<Offset>> EndOf(const FileName& records);
   host::Task<Result<void>> DropDeleted();
+  host::Task<Result<void>> DropStaleTailIndex();
   host::Task<Result<void>> DropLeftovers();
   bool IsReplaced(Offset base) const;
 
@@ -50,6 +52,7 @@ host::Task<Result<Folder>> Tidying::Run() {
   auto done = co_await LoadCheckpoint();
   if (done) done = co_await FinishSwaps();
   if (done) done = co_await DropDeleted();
+  if (done) done = co_await DropStaleTailIndex();
   if (done) done = co_await DropLeftovers();
   if (!done) co_return std::unexpected(done.error());
   co_return std::move(found_);
@@ -170,6 +173,17 @@ host::Task<Result<void>> Tidying::DropDeleted() {
     found_.bases.erase(base);
   }
   co_return Result<void>();
+}
+
+// Without its checkpoint a log is scanned whole, and compaction has left gaps that the index lacks.
+host::Task<Result<void>> Tidying::DropStaleTailIndex() {
+  const bool had_checkpoint =
+      found_.has_checkpoint_file || found_.has_epochs || found_.has_metadata;
+  if (std::erase(names_, kTailIndexName) == 0 || found_.checkpoint || !had_checkpoint) {
+    co_return Result<void>();
+  }
+  CO_RETURN_IF_ERROR(co_await RemovePath(disk_, Path(kTailIndexName)));
+  co_return co_await SyncFolderNames(disk_, found_.path);
 }
 
 host::Task<Result<void>> Tidying::DropLeftovers() {

@@ -60,7 +60,8 @@ TEST(Keeping, FilesAreKafkas) {
                      "00000000000000000000.timeindex", "00000000000000000002.index",
                      "00000000000000000002.log", "00000000000000000002.snapshot",
                      "00000000000000000002.timeindex", "00000000000000000003.snapshot",
-                     "leader-epoch-checkpoint", "partition.metadata", "weir-checkpoint"}));
+                     "09223372036854775807.index.cleaned", "leader-epoch-checkpoint",
+                     "partition.metadata", "weir-checkpoint"}));
   EXPECT_EQ(*t.File("leader-epoch-checkpoint"), "0\n1\n1 0\n");
   EXPECT_EQ(*t.File("partition.metadata"), "version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ");
   // The time index ends with the largest timestamp.

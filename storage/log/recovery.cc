@@ -15,6 +15,7 @@
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/rot.h"
 #include "storage/log/scan.h"
+#include "storage/log/tail_index.h"
 
 namespace weir::log {
 namespace {
@@ -99,6 +100,7 @@ class Recovery {
   // Passes over what is damaged, for as long as whole batches follow upon it.
   host::Task<Result<ScanEnd>> PassRot(FilePointer records, uint64_t size, SegmentPointer segment,
                                       ScanEnd end, bool is_last);
+  void TakeEpochsWithin(const Damage& damage);
   // Why the batch cannot come next above the recovery point; empty where it can.
   std::string WhyNotNext(const BatchHeader& header, const Segment& segment) const;
   void Take(const BatchHeader& header, std::string_view batch, Segment& segment);
@@ -125,6 +127,8 @@ class Recovery {
   std::shared_ptr<const void> turn_;
   Folder folder_;
   Recovered found_;
+  // It describes only the last segment, and is loaded when that is scanned.
+  std::optional<TailIndex> tail_index_;
   // What is to be folded again from the records below the recovery point: epochs all, producers
   // from their snapshot on.
   bool refolds_epochs_ = false;
@@ -431,6 +435,11 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
   // A clean stop leaves nothing to scan.
   if (*size == clean_bytes && clean_bytes > 0) co_return Result<void>();
   co_await TakeTurn();
+  if (is_last) {
+    auto index = co_await TailIndexFile(disk_, folder_.path).Recover();
+    if (!index) co_return std::unexpected(index.error());
+    tail_index_ = *std::move(index);
+  }
   const size_t known_damages = found_.damages.size();
   auto end = co_await ScanGrown(*records, *size, segment);
   if (end) end = co_await PassRot(*records, *size, segment, std::move(*end), is_last);
@@ -502,6 +511,8 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     damage.bytes = (*behind)->position - end.position;
     const SegmentFold fold_before = fold;
     const Offset end_before = found_.end;
+    LeaderEpochs epochs_before = found_.epochs;
+    TakeEpochsWithin(damage);
     AssumeTimestamp(fold, damage.to, now_);
     fold.bytes = (*behind)->position;
     fold.end = found_.end = (*behind)->offset;
@@ -512,12 +523,25 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
       // It is whole, and no batch of this log.
       fold = fold_before;
       found_.end = end_before;
+      found_.epochs = std::move(epochs_before);
+      Transactions& transactions = found_.writers.transactions;
+      if (transactions.facts().unsure_from >= end_before) transactions.EndDoubt();
       break;
     }
     AddDamage(std::move(damage));
     end = std::move(*scanned);
   }
   co_return end;
+}
+
+// A leader tells its followers where each epoch ends, also before its own log is repaired.
+void Recovery::TakeEpochsWithin(const Damage& damage) {
+  if (!tail_index_) return;
+  for (const auto& [epoch, start] : tail_index_->epochs.runs()) {
+    if (start < damage.from || start >= damage.to || epoch < EpochBefore(start)) continue;
+    found_.epochs.TruncateTo(start);
+    found_.epochs.Assign(epoch, start);
+  }
 }
 
 std::string Recovery::WhyNotNext(const BatchHeader& header, const Segment& segment) const {
@@ -535,6 +559,9 @@ std::string Recovery::WhyNotNext(const BatchHeader& header, const Segment& segme
   }
   if (Contradicts(journaled_, found_.end, header)) {
     return "a batch has another offset or leader epoch than in the journal";
+  }
+  if (tail_index_ && tail_index_->Contradicts(found_.end, header)) {
+    return "a batch has another offset or leader epoch than in the tail index";
   }
   return "";
 }

@@ -26,7 +26,11 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   Ends& ends = log_.ends;
   CHECK_GE(header.base_offset, ends.end);
   CHECK_EQ(SizeOf(pieces), header.size());
-  has_gap_ = has_gap_ || header.base_offset > ends.end;
+  if (header.base_offset > ends.end) {
+    has_gap_ = is_tail_index_stale_ = true;
+    last_gap_ = {ends.end, header.base_offset};
+  }
+  if (header.leader_epoch != log_.folds.epochs.latest()) is_tail_index_stale_ = true;
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
   if (planned_.bytes == 0) {
     pending.begins = true;
@@ -74,6 +78,8 @@ void Appender::BeginPlanned(Offset base, WallTime now) {
 }
 
 void Appender::PlanFromFiles() {
+  last_gap_ = {log_.ends.end, log_.ends.end};
+  is_tail_index_stale_ = true;
   BeginPlanned(log_.ends.end, log_.host.clock.WallNow());
   if (!log_.segments.has_active()) return;
   planned_ = log_.segments.back()->file.fold;
@@ -128,6 +134,7 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
   if (LacksGapsMarker()) {
     if (auto marked = co_await recovery_point_.EnsureGapsMarker(); !marked) co_return marked;
   }
+  if (is_tail_index_stale_) CO_RETURN_IF_ERROR(co_await WriteTailIndex());
   auto file = co_await files_.Active();
   if (!file) co_return std::unexpected(file.error());
   Pieces pieces;
@@ -162,6 +169,14 @@ host::WriteHint Appender::NextHint() const {
 
 bool Appender::LacksGapsMarker() const {
   return (has_gap_ || log_.options.compacted) && !recovery_point_.has_gaps_marker();
+}
+
+// It also describes the batches that are still pending.
+host::Task<Result<void>> Appender::WriteTailIndex() {
+  is_tail_index_stale_ = false;
+  TailIndex index{last_gap_, log_.folds.epochs};
+  if (const auto& saved = recovery_point_.checkpoint()) index.epochs.DropBefore(saved->end);
+  co_return co_await log_.tail_index.Write(std::move(index));
 }
 
 host::Task<Result<void>> Appender::StartSegment(Offset base, FoldsPointer rolls) {

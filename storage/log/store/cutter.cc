@@ -98,6 +98,7 @@ host::Task<Result<void>> Cutter::Cut(Offset end) {
   if (!PLANTED_BUG("log: epochs outlive a cut")) log_.folds.epochs.TruncateTo(cut);
   log_.damages.CutTo(cut);
   if (auto less = co_await ClaimLess(part, cut); !less) co_return less;
+  CO_RETURN_IF_ERROR(co_await log_.tail_index.Sync());
   if (auto files = co_await CutFiles(index, part); !files) co_return files;
   log_.folds.producers = std::move(writers.producers);
   log_.folds.transactions = std::move(writers.transactions);

@@ -28,7 +28,8 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       segments(recovered.segments, HasActive(recovered)),
       damages(recovered.damages),
       folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions},
-      transaction_indexes(recovered.transaction_indexes) {
+      transaction_indexes(recovered.transaction_indexes),
+      tail_index(its_host.disk, folder) {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);
   for (const SegmentPointer& segment : segments.all()) {

@@ -18,6 +18,7 @@
 #include "storage/log/store/damages.h"
 #include "storage/log/store/segments.h"
 #include "storage/log/store/turns.h"
+#include "storage/log/tail_index.h"
 
 namespace weir::log {
 
@@ -69,6 +70,7 @@ struct LogState {
   // Of all that has offsets.
   Folds folds;
   TransactionIndexes transaction_indexes;
+  TailIndexFile tail_index;
   RecentBatches recent;
 
   // What is spawned holds its parts.

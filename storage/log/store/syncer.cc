@@ -89,6 +89,7 @@ host::Task<Result<void>> Syncer::SyncWritten() {
     if (!file) co_return std::unexpected(file.error());
     unsynced_bytes_ = 0;
     sync_at_bytes_.reset();
+    CO_RETURN_IF_ERROR(co_await log_.tail_index.Sync());
     Result<void> synced;
     if (!PLANTED_BUG("log: durable before the sync")) synced = co_await SyncFile(*file);
     if (!synced) {

@@ -160,7 +160,7 @@ TEST_F(AppenderTest, WritesTogetherWhatComesMeanwhile) {
   EXPECT_EQ(log->ends.written, Offset(2));
   world.RunAll();
   EXPECT_EQ(events.written, std::vector<int64_t>({3, 22}));
-  EXPECT_EQ(world.writes - before, 2);
+  EXPECT_EQ(world.writes - before, 3) << "the tail index is written once";
   EXPECT_EQ(*File(RecordsName(Offset(0))), RecordsFrom(0, 22));
 }
 

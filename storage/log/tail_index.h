@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// A second copy of the offsets and leader epochs of the batches above the recovery point, which no
+// checksum covers. Batches mostly continue their predecessors, so only the exceptions are stored.
+//
+// Invariant: the file is written before a batch that it does not describe yet, and is synced before
+// that batch counts as synced. A batch that contradicts it is therefore corrupt or was never
+// synced.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/records/batch.h"
+#include "storage/log/files.h"
+#include "storage/log/format/epoch_checkpoint.h"
+#include "storage/log/format/names.h"
+
+namespace weir::log {
+
+// Kafka and earlier versions append without updating the file. They take this name for a leftover
+// and delete it, so that it cannot become stale.
+inline constexpr FileName kTailIndexName{Offset::Max(), FileKind::kOffsetIndex,
+                                         FileStage::kCleaned};
+
+struct TailIndex {
+  // No gap follows this one, which may be empty.
+  struct Gap {
+    Offset from;
+    Offset to;
+  };
+
+  Gap last_gap;
+  LeaderEpochs epochs;
+
+  // Whether this cannot be the header of the batch whose predecessor ends at `end`.
+  bool Contradicts(Offset end, const records::BatchHeader& header) const;
+
+  std::string Encode() const;
+  // Ignores what follows the index, because the file is overwritten in place.
+  static std::optional<TailIndex> Decode(std::string_view bytes);
+};
+
+class TailIndexFile {
+ public:
+  TailIndexFile(host::Disk& disk, const std::string& folder)
+      : disk_(disk), path_(folder + "/" + kTailIndexName.ToString()) {}
+
+  // Returns nothing for a file that is missing or corrupt. Recovery syncs the batches that it
+  // finds, so this syncs the file too.
+  host::Task<Result<std::optional<TailIndex>>> Recover();
+  // Does not sync. Calls must not overlap.
+  host::Task<Result<void>> Write(TailIndex index);
+  // Syncs what was written before the call.
+  host::Task<Result<void>> Sync();
+
+ private:
+  host::Disk& disk_;
+  std::string path_;
+  uint64_t writes_ = 0;
+  uint64_t synced_writes_ = 0;
+};
+
+}  // namespace weir::log
