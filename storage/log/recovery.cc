@@ -15,7 +15,6 @@
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/rot.h"
 #include "storage/log/scan.h"
-#include "storage/log/tail_index.h"
 
 namespace weir::log {
 namespace {
@@ -156,6 +155,7 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
     // Where an empty log begins is known from nothing else.
     co_return Corrupt(folder_.Path(kCheckpointName) + " is damaged");
   }
+  found_.last_gap = {recovery_point(), recovery_point()};
   auto done = co_await CheckTopic();
   if (done) done = co_await LoadEpochs();
   if (done) done = co_await LoadProducers();
@@ -571,6 +571,7 @@ void Recovery::Take(const BatchHeader& header, std::string_view batch, Segment& 
   // An epoch that begins here was of a log that is empty, or that was cut.
   found_.epochs.TruncateTo(header.base_offset);
   found_.epochs.Assign(header.leader_epoch, header.base_offset);
+  if (header.base_offset > found_.end) found_.last_gap = {found_.end, header.base_offset};
   found_.end = header.end_offset();
   if (!PLANTED_BUG("log: recovery forgets producers")) found_.writers.Apply(header, batch);
 }

@@ -16,6 +16,7 @@
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/recovery_turns.h"
 #include "storage/log/segment.h"
+#include "storage/log/tail_index.h"
 #include "storage/log/transaction_indexes.h"
 
 namespace weir::log {
@@ -26,6 +27,7 @@ struct Recovered {
   Offset end;
   std::vector<SegmentPointer> segments;
   LeaderEpochs epochs;
+  TailIndex::Gap last_gap;
   ProducerSnapshot writers;
   TransactionIndexes transaction_indexes;
   std::vector<Damage> damages;

@@ -17,8 +17,9 @@ constexpr std::string_view kMagic = "weirtail";
 
 bool TailIndex::Contradicts(Offset end, const records::BatchHeader& header) const {
   const Offset base = header.base_offset;
-  const bool is_in_place =
-      end == last_gap.from ? base == last_gap.to : base <= std::max(end, last_gap.to);
+  // Earlier gaps are not stored, but no batch behind one of them reaches into the last.
+  const bool is_in_place = base == last_gap.to || (base <= end && end != last_gap.from) ||
+                           header.end_offset() <= last_gap.from;
   return !is_in_place || epochs.EpochAt(base).value_or(header.leader_epoch) != header.leader_epoch;
 }
 

@@ -95,6 +95,45 @@ TEST(TailIndex, FollowsATruncation) {
   EXPECT_EQ(t.Epochs(), "2@0");
 }
 
+TEST(TailIndex, StillDescribesEarlierBatchesAfterARestartAndATruncation) {
+  for (const bool appends : {false, true}) {
+    Follower t;
+    t.Receive({{0, 2}, {1, 2}, {2, 2}, {3, 2}, {4, 2}});
+    t.Open();
+    t.Receive({{5, 2}});
+    if (appends) {
+      ASSERT_TRUE(t.Truncate(4));
+      t.Receive({{4, 3}});
+    }
+    ASSERT_TRUE(t.Truncate(2));
+    t.Corrupt(1, {2, 2});
+    EXPECT_EQ(t.log->end(), Offset(1));
+  }
+}
+
+TEST(TailIndex, VerifiesTheBatchBeforeAGapThatWasCutOff) {
+  Follower t;
+  t.Receive({{0, 2}, {1, 2}, {9, 2}});
+  ASSERT_TRUE(t.Truncate(2));
+  t.Corrupt(1, {3, 2});
+  EXPECT_EQ(t.log->end(), Offset(1));
+}
+
+TEST(TailIndex, KeepsTheGapsThatRecoveryFound) {
+  Follower t;
+  t.Receive({{0, 2}, {4, 2}, {9, 2}, {10, 2}});
+  t.Open();
+  t.Receive({{11, 2}});
+  t.Open();
+  ASSERT_EQ(t.log->end(), Offset(12));
+  // The log then ends within the gap.
+  ASSERT_TRUE(t.Truncate(7));
+  t.Receive({{7, 3}});
+  t.Open();
+  ASSERT_EQ(t.log->end(), Offset(8));
+  EXPECT_TRUE(t.log->damages().empty());
+}
+
 TEST(TailIndex, IsSyncedWithTheBatchesThatItDescribes) {
   for (uint64_t seed = 1; seed <= 30; ++seed) {
     // Without `flush`, the recovery after a kill syncs them.

@@ -28,7 +28,7 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   CHECK_EQ(SizeOf(pieces), header.size());
   if (header.base_offset > ends.end) {
     has_gap_ = is_tail_index_stale_ = true;
-    last_gap_ = {ends.end, header.base_offset};
+    log_.last_gap = {ends.end, header.base_offset};
   }
   if (header.leader_epoch != log_.folds.epochs.latest()) is_tail_index_stale_ = true;
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
@@ -78,7 +78,9 @@ void Appender::BeginPlanned(Offset base, WallTime now) {
 }
 
 void Appender::PlanFromFiles() {
-  last_gap_ = {log_.ends.end, log_.ends.end};
+  const Offset end = log_.ends.end;
+  const bool ends_with_batch = !log_.segments.empty() && log_.segments.back()->end() == end;
+  if (!ends_with_batch || log_.last_gap.to >= end) log_.last_gap = {end, end};
   is_tail_index_stale_ = true;
   BeginPlanned(log_.ends.end, log_.host.clock.WallNow());
   if (!log_.segments.has_active()) return;
@@ -134,7 +136,7 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
   if (LacksGapsMarker()) {
     if (auto marked = co_await recovery_point_.EnsureGapsMarker(); !marked) co_return marked;
   }
-  if (is_tail_index_stale_) CO_RETURN_IF_ERROR(co_await WriteTailIndex());
+  CO_RETURN_IF_ERROR(co_await UpdateTailIndex());
   auto file = co_await files_.Active();
   if (!file) co_return std::unexpected(file.error());
   Pieces pieces;
@@ -172,9 +174,9 @@ bool Appender::LacksGapsMarker() const {
 }
 
 // It also describes the batches that are still pending.
-host::Task<Result<void>> Appender::WriteTailIndex() {
-  is_tail_index_stale_ = false;
-  TailIndex index{last_gap_, log_.folds.epochs};
+host::Task<Result<void>> Appender::UpdateTailIndex() {
+  if (!std::exchange(is_tail_index_stale_, false)) co_return Result<void>();
+  TailIndex index{log_.last_gap, log_.folds.epochs};
   if (const auto& saved = recovery_point_.checkpoint()) index.epochs.DropBefore(saved->end);
   co_return co_await log_.tail_index.Write(std::move(index));
 }
@@ -202,6 +204,8 @@ host::Task<Result<void>> Appender::MakeSegment(Offset base, FoldsPointer rolls) 
     done = co_await recovery_point_.Write(recovery_point_.CheckpointOf(base),
                                           RecoveryPoint::Names::kSynced);
   }
+  // A new index's name is synced together with the segment's.
+  if (done) done = co_await UpdateTailIndex();
   if (!done) co_return done;
   host::Disk& disk = log_.host.disk;
   auto file = co_await OpenFile(disk, log_.RecordsPath(base), host::OpenMode::kCreate);

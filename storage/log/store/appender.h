@@ -65,7 +65,7 @@ class Appender {
   host::Task<Result<void>> WriteGroup(std::vector<Pending> group);
   host::WriteHint NextHint() const;
   bool LacksGapsMarker() const;
-  host::Task<Result<void>> WriteTailIndex();
+  host::Task<Result<void>> UpdateTailIndex();
   host::Task<Result<void>> StartSegment(Offset base, FoldsPointer rolls);
   host::Task<Result<void>> MakeSegment(Offset base, FoldsPointer rolls);
 
@@ -85,7 +85,6 @@ class Appender {
   uint64_t unmarked_bytes_;
   // Offsets are missing before a batch that was added.
   bool has_gap_ = false;
-  TailIndex::Gap last_gap_;
   bool is_tail_index_stale_ = true;
   bool is_follower_ = false;
 };

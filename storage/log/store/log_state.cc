@@ -29,7 +29,8 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       damages(recovered.damages),
       folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions},
       transaction_indexes(recovered.transaction_indexes),
-      tail_index(its_host.disk, folder) {
+      tail_index(its_host.disk, folder),
+      last_gap(recovered.last_gap) {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);
   for (const SegmentPointer& segment : segments.all()) {
