@@ -134,6 +134,18 @@ TEST(TailIndex, KeepsTheGapsThatRecoveryFound) {
   EXPECT_TRUE(t.log->damages().empty());
 }
 
+TEST(TailIndex, CorruptionThatItFoundOutlastsAnAppendAndAnotherCrash) {
+  Follower t;
+  t.Receive({{0, 2}, {1, 2}, {2, 3}, {3, 3}});
+  t.Corrupt(2, {2, 2});
+  t.Receive({{4, 3}});
+  t.Crash();
+  t.Open();
+  EXPECT_EQ(t.log->end(), Offset(5));
+  EXPECT_EQ(t.Epochs(), "2@0 3@2");
+  EXPECT_EQ(t.log->damages().size(), 1U);
+}
+
 TEST(TailIndex, IsSyncedWithTheBatchesThatItDescribes) {
   for (uint64_t seed = 1; seed <= 30; ++seed) {
     // Without `flush`, the recovery after a kill syncs them.

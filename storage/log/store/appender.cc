@@ -34,6 +34,11 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
   if (planned_.bytes == 0) {
     pending.begins = true;
+    // Recovery closes a corrupt segment without a checkpoint, and the tail index verifies only the
+    // last one.
+    if (!log_.segments.empty() && !recovery_point_.IsCurrent()) {
+      pending.rolls = std::make_shared<const Folds>(log_.folds);
+    }
   } else if (wants_roll_ || MustRoll(planned_, log_.options.roll, planned_jitter_ms_,
                                      planned_created_, header, now)) {
     pending.begins = true;
