@@ -241,6 +241,25 @@ TEST_F(JournalBypassTest, KeepsWhatFollowsACorruptBatchThatTheJournalLacks) {
   EXPECT_EQ(t_.log->damages()[0].to, Offset(2));
 }
 
+TEST_F(JournalBypassTest, SavesTheEpochsOfACorruptSegmentBeforeItSkipsLostRecords) {
+  t_.Close();
+  Open();
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(t_.Append(BatchOf(large_), 2));
+  t_.world.RunAll();
+  ASSERT_TRUE(t_.Append(BatchOf("journaled"), 2));
+  t_.world.RunAll();
+  t_.Crash();
+  (*Segment())[BatchOf("a").size() + 500] ^= 1;
+  Segment()->resize(BatchOf("a").size() + 2 * BatchOf(large_).size());
+  Open();
+  ASSERT_EQ(t_.log->end(), Offset(5));
+  t_.Crash();
+  Open();
+  EXPECT_EQ(t_.log->epochs().EpochAt(Offset(2)), LeaderEpoch(2));
+  ASSERT_TRUE(t_.Diagnose());
+  EXPECT_TRUE(t_.Read(2, 3));
+}
+
 TEST_F(JournaledTest, SaysWhatWasSyncedAndIsGone) {
   Open();
   Append({"a"});

@@ -104,7 +104,7 @@ host::Task<Result<void>> JournalReplay::SkipTo(Offset next) {
   if (auto wrote = co_await appender_.WritePending(); !wrote) co_return wrote;
   const Segments& segments = log_.segments;
   const Offset lost = log_.ends.end;
-  if (segments.has_active()) {
+  if (!segments.empty()) {
     auto sealed = co_await recovery_point_.Seal(log_.folds, false);
     if (!sealed) co_return sealed;
   }
