@@ -252,7 +252,7 @@ class AccountReader {
         const bool is_left_alone =
             std::ranges::count(sync.active_groups(), group) > 0 ||
             std::ranges::any_of(last_round.items(), [&](const auto& each) {
-              return each.reason() == kActiveGroupReason && each.name() == AsciiExcerpt(group);
+              return each.reason() == kActiveGroupReason && each.name() == PrintableExcerpt(group);
             });
         accountant_.AddGroup(group, (*here)[group], InCopies(*offsets), source_ends_,
                              is_syncing && !is_left_alone);

@@ -34,7 +34,7 @@ AdminCall<void> TryRegistry(Link link) {
   const Answer<void> probed = co_await ProbeRegistry(link.core->host, source, link.secrets);
   if (probed) co_return probed;
   co_return Refuse(ErrorCode::kInvalidConfig,
-                   "schema_registry_url: " + AsciiExcerpt(probed.error().message));
+                   "schema_registry_url: " + PrintableExcerpt(probed.error().message));
 }
 
 // Only what has changed is tried, so that other options can be set while the source is down.

@@ -70,7 +70,7 @@ AdminCall<v1::GetMirrorResponse> GetMirror(MirrorDirectory mirrors, v1::GetMirro
   const auto found = std::ranges::find(std::as_const(topics), topic, &v1::MirrorTopic::topic);
   if (found == topics.cend()) {
     co_return Refuse(ErrorCode::kUnknownTopicOrPartition,
-                     "mirror " + mirror->name + " has no topic " + AsciiExcerpt(topic) +
+                     "mirror " + mirror->name + " has no topic " + PrintableExcerpt(topic) +
                          "; weir mirror describe " + mirror->name + " lists its topics");
   }
   v1::MirrorTopic only = *found;

@@ -70,7 +70,7 @@ node::v1::ChangeMirrorRequest ChangeOf(const metadata::Mirror& mirror) {
 }
 
 Refusal AsSourceError(const Refusal& refusal) {
-  const std::string message = AsciiExcerpt(refusal.message);
+  const std::string message = PrintableExcerpt(refusal.message);
   switch (SourceProblem(refusal).cause) {
     case Causes::CAUSE_ACCESS_DENIED:
       return {ErrorCode::kInvalidConfig, "the source refuses access: " + message};
@@ -148,7 +148,7 @@ AdminCall<kafka::client::MetadataPtr> MirrorDirectory::LogIn(kafka::client::Clie
                      "the bootstrap servers are this cluster's own; give those of the cluster to "
                      "copy from, and run the command at the one to copy to");
   }
-  if (id.empty() || id.size() > metadata::kTopicNameMax || AsciiExcerpt(id) != id) {
+  if (id.empty() || id.size() > metadata::kTopicNameMax || PrintableExcerpt(id) != id) {
     co_return Refuse(ErrorCode::kInvalidConfig,
                      "the source has no valid cluster id, so another cluster could take its place "
                      "unnoticed; a source must be Kafka 2.8 or later, or compatible with it");

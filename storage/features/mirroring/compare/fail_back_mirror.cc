@@ -136,7 +136,7 @@ AdminCall<void> CheckNoReaders(const storage::ShardCore* core, FailbackPlan plan
   if (groups->empty()) co_return Answer<void>();
   co_return Refuse(
       ErrorCode::kPolicyViolation,
-      "group " + AsciiExcerpt(groups->front()) +
+      "group " + PrintableExcerpt(groups->front()) +
           " reads records that would be removed, and has members here; stop them first");
 }
 
@@ -355,7 +355,7 @@ class Failback {
     *response.mutable_account() = WithCaveats(account_, core_.image(), plan).ToMessage();
     for (const GroupCopy& group : groups) {
       if (response.rewound_groups_size() < kRemovalsMax)
-        response.add_rewound_groups(AsciiExcerpt(group.id));
+        response.add_rewound_groups(PrintableExcerpt(group.id));
     }
     response.set_metadata_index(core_.image().index.value());
     for (const FailbackTopic& topic : topics_) response.add_topics(topic.name);

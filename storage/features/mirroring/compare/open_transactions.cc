@@ -47,7 +47,7 @@ host::Task<Answer<void>> EndTransaction(const storage::ShardCore* core, Partitio
   }
   co_return Refuse(
       ErrorCode::kPolicyViolation,
-      AsciiExcerpt(open.name()) +
+      PrintableExcerpt(open.name()) +
           " is open, and may commit offsets of removed records; wait for it, or abort it");
 }
 

@@ -222,7 +222,7 @@ class VerifyPage {
     difference.set_topic(name.topic);
     difference.set_partition(name.partition);
     difference.set_offset(tally.difference->offset.value());
-    difference.set_message(AsciiExcerpt(tally.difference->message));
+    difference.set_message(PrintableExcerpt(tally.difference->message));
   }
 
   const storage::ShardCore& core_;

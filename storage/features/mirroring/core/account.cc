@@ -22,9 +22,9 @@ void Account::Add(bool is_missing, const std::string& kind, std::string_view nam
   if (part.items_size() == kItemsMax) return;
   admin::v1::MirrorAccount::Item& item = *part.add_items();
   item.set_kind(kind);
-  item.set_name(AsciiExcerpt(name));
+  item.set_name(PrintableExcerpt(name));
   item.set_is_missing(is_missing);
-  item.set_reason(AsciiExcerpt(reason));
+  item.set_reason(PrintableExcerpt(reason));
 }
 
 admin::v1::MirrorAccount Account::ToMessage() const {

@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "common/base/excerpt.h"
+#include "common/text/utf8.h"
 
 namespace weir::mirror {
 namespace {
@@ -41,12 +42,21 @@ std::string UsualNextStep(Cause cause, const std::string& mirror, const std::str
   }
 }
 
+bool IsPrintable(std::string_view character) {
+  const char32_t code = TakeCodePoint(character).value_or(0);
+  return code >= ' ' && (code <= '~' || code >= U'\u00A0');
+}
+
 }  // namespace
 
-std::string AsciiExcerpt(std::string_view text) {
-  std::string printable = Excerpt(text, kProblemBytesMax);
-  std::ranges::replace_if(
-      printable, [](unsigned char byte) { return byte < ' ' || byte > '~'; }, '?');
+std::string PrintableExcerpt(std::string_view text) {
+  const std::string excerpt = Excerpt(text, kProblemBytesMax);
+  std::string printable;
+  for (std::string_view rest = excerpt; !rest.empty();) {
+    std::string_view character = rest.substr(0, std::max<size_t>(CharacterBytes(rest), 1));
+    rest.remove_prefix(character.size());
+    printable += IsPrintable(character) ? character : "?";
+  }
   return printable;
 }
 
@@ -73,8 +83,8 @@ admin::v1::MirrorProblem MessageOf(const Problem& problem, const std::string& mi
                                    const std::string& topic, Duration age) {
   admin::v1::MirrorProblem message;
   message.set_cause(problem.cause);
-  message.set_message(AsciiExcerpt(problem.message));
-  message.set_next_step(AsciiExcerpt(
+  message.set_message(PrintableExcerpt(problem.message));
+  message.set_next_step(PrintableExcerpt(
       problem.next_step.empty() ? UsualNextStep(problem.cause, mirror, topic) : problem.next_step));
   message.set_age_ms(std::chrono::duration_cast<std::chrono::milliseconds>(age).count());
   message.set_needs_action(problem.needs_action());

@@ -24,13 +24,14 @@ struct Problem {
   bool needs_action() const;
 };
 
-// At most about 1,000 characters of printable ASCII, for a text that quotes somebody else.
-std::string AsciiExcerpt(std::string_view text);
+// At most about 1,000 bytes of UTF-8 without control characters, for a text that quotes somebody
+// else.
+std::string PrintableExcerpt(std::string_view text);
 
 // For a failure of the Kafka client, or an error code of the source.
 Problem SourceProblem(const Refusal& refusal);
 
-// Without a topic, it concerns the whole mirror. Its texts are printable ASCII.
+// Without a topic, it concerns the whole mirror. Its texts are printable.
 admin::v1::MirrorProblem MessageOf(const Problem& problem, const std::string& mirror,
                                    const std::string& topic, Duration age);
 

@@ -97,7 +97,7 @@ host::Task<Answer<void>> LowerOffsets(const storage::ShardCore* core, std::strin
   const PartitionId home =
       metadata::HomeOf(core->image(), metadata::kOffsetsTopic, group.id).value_or(PartitionId());
   const std::string subject =
-      "group " + AsciiExcerpt(group.id) + " has read records that would be removed, and ";
+      "group " + PrintableExcerpt(group.id) + " has read records that would be removed, and ";
   for (const auto& request : requests) {
     const auto response = co_await core->client.AskWithRetries(
         home, node::v1::MirrorOffsets::kCopyOffsets, request, kGroupPatience);

@@ -156,7 +156,7 @@ class PromotionAttempt {
     if (problem.cause != Causes::CAUSE_NOT_COPIED) return false;
     const std::string about = topic.empty() ? "" : topic + ": ";
     LOG(WARNING) << "mirror " << scope_.link().name << " promotes without this: " << about
-                 << AsciiExcerpt(problem.message);
+                 << PrintableExcerpt(problem.message);
     return true;
   }
 

@@ -61,7 +61,7 @@ Answer<void> CheckFilters(const std::string& field, const Filters& filters, bool
       return Require(false, "each entry of " + field + " must have 1 to 255 characters");
     }
     if (filter != ".*" && (is_of_groups || IsTopicFilter(filter))) continue;
-    return Require(false, "\"" + AsciiExcerpt(filter) + "\" in " + field +
+    return Require(false, "\"" + PrintableExcerpt(filter) + "\" in " + field +
                               " must be one name, in which '*' stands for any text; it is no "
                               "regular expression and no list");
   }

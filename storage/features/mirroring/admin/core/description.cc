@@ -156,7 +156,7 @@ admin::v1::Mirror DefinitionOf(const metadata::Mirror& mirror) {
 Refusal NoMatch(const TopicsByName& topics, const std::string& filter, const std::string& what) {
   std::vector<std::string> names;
   for (const auto& [name, id] : topics) names.push_back(name);
-  const std::string shown = AsciiExcerpt(Excerpt(filter, metadata::kTopicNameMax));
+  const std::string shown = PrintableExcerpt(Excerpt(filter, metadata::kTopicNameMax));
   const std::optional<std::string> nearest = Nearest(shown, names);
   return {ErrorCode::kUnknownTopicOrPartition,
           "\"" + shown + "\" matches none of " + what +

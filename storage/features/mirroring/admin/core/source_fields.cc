@@ -51,7 +51,7 @@ Answer<Address> ParseAddress(const std::string& word) {
   const std::string url = word.contains("://") ? word : "://" + word;
   const auto parts = http::SplitUrl(url);
   const auto invalid = [&](const std::string& rule) {
-    return InvalidField("the bootstrap server", "\"" + AsciiExcerpt(word) + "\" " + rule);
+    return InvalidField("the bootstrap server", "\"" + PrintableExcerpt(word) + "\" " + rule);
   };
   const bool is_valid = parts && word.size() <= kAddressBytesMax && parts->target.size() <= 1 &&
                         http::ParseBaseUrl("http" + url.substr(parts->scheme.size()));

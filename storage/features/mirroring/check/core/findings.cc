@@ -16,7 +16,7 @@ void CheckFindings::Add(const CheckFinding& finding, const std::string& name, si
   Names& names = names_[finding];
   if (++names.count > shown_max) return;
   names.first +=
-      (++names.shown == 1 ? ": " : ", ") + AsciiExcerpt(Excerpt(name, kShownNameBytesMax));
+      (++names.shown == 1 ? ": " : ", ") + PrintableExcerpt(Excerpt(name, kShownNameBytesMax));
 }
 
 void CheckFindings::PutInto(admin::v1::CheckMirrorResponse& response) const {
@@ -29,12 +29,12 @@ void CheckFindings::PutInto(admin::v1::CheckMirrorResponse& response) const {
       added.set_next_step("check fewer topics at a time");
       return;
     }
-    std::string message = AsciiExcerpt(finding.message) + names.first;
+    std::string message = PrintableExcerpt(finding.message) + names.first;
     if (names.count > names.shown) {
       message += " and " + std::to_string(names.count - names.shown) + " more";
     }
     added.set_message(message);
-    added.set_next_step(AsciiExcerpt(finding.next_step));
+    added.set_next_step(PrintableExcerpt(finding.next_step));
   }
 }
 
