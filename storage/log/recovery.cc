@@ -155,7 +155,7 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
     // Where an empty log begins is known from nothing else.
     co_return Corrupt(folder_.Path(kCheckpointName) + " is damaged");
   }
-  found_.last_gap = {recovery_point(), recovery_point()};
+  found_.gaps = OffsetGaps(recovery_point());
   auto done = co_await CheckTopic();
   if (done) done = co_await LoadEpochs();
   if (done) done = co_await LoadProducers();
@@ -163,6 +163,8 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   // No scan comes across records that are missing between two files.
   for (const Damage& damage : found_.damages) {
     if (damage.from >= producers_from_) Skip(damage.from, damage.to);
+    // A repair may reveal gaps.
+    found_.gaps.DropBefore(damage.to);
   }
   // Offsets may be given that no record has: where a log was cut within a gap.
   if (checkpoint) found_.end = std::max(found_.end, checkpoint->end);
@@ -411,6 +413,7 @@ Result<void> Recovery::TakeGap(Offset base) {
 // What lies above the recovery point.
 host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
   const bool is_last = next == Offset::Max();
+  found_.gaps.DropBefore(base);
   SegmentPointer segment;
   if (folder_.Listed(base)) {
     segment = found_.segments.back();
@@ -571,7 +574,7 @@ void Recovery::Take(const BatchHeader& header, std::string_view batch, Segment& 
   // An epoch that begins here was of a log that is empty, or that was cut.
   found_.epochs.TruncateTo(header.base_offset);
   found_.epochs.Assign(header.leader_epoch, header.base_offset);
-  if (header.base_offset > found_.end) found_.last_gap = {found_.end, header.base_offset};
+  found_.gaps.Add(found_.end, header.base_offset);
   found_.end = header.end_offset();
   if (!PLANTED_BUG("log: recovery forgets producers")) found_.writers.Apply(header, batch);
 }

@@ -27,7 +27,7 @@ struct Recovered {
   Offset end;
   std::vector<SegmentPointer> segments;
   LeaderEpochs epochs;
-  TailIndex::Gap last_gap;
+  OffsetGaps gaps;
   ProducerSnapshot writers;
   TransactionIndexes transaction_indexes;
   std::vector<Damage> damages;

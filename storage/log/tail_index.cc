@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "common/codec/crc32c.h"
 #include "common/codec/reader.h"
@@ -15,18 +16,49 @@ constexpr std::string_view kMagic = "weirtail";
 
 }  // namespace
 
+std::optional<Offset> OffsetGaps::BaseAfter(Offset end) const {
+  if (end < known_from_) return std::nullopt;
+  const auto gap = std::ranges::upper_bound(gaps_, end, {}, &Gap::to);
+  return gap != gaps_.end() && gap->from <= end ? gap->to : end;
+}
+
+void OffsetGaps::Add(Offset from, Offset to) {
+  if (from >= to) return;
+  for (; !gaps_.empty() && gaps_.back().to >= from; gaps_.pop_back()) {
+    from = std::min(from, gaps_.back().from);
+  }
+  gaps_.push_back({from, to});
+}
+
+void OffsetGaps::TruncateTo(Offset end) {
+  known_from_ = std::min(known_from_, end);
+  while (!gaps_.empty() && gaps_.back().from >= end) gaps_.pop_back();
+  if (!gaps_.empty()) gaps_.back().to = std::min(gaps_.back().to, end);
+}
+
+void OffsetGaps::DropBefore(Offset start) {
+  if (start <= known_from_) return;
+  known_from_ = start;
+  // A new vector releases the memory of a follower that has caught up.
+  gaps_ = std::vector<Gap>(std::ranges::upper_bound(gaps_, start, {}, &Gap::to), gaps_.end());
+}
+
 bool TailIndex::Contradicts(Offset end, const records::BatchHeader& header) const {
-  const Offset base = header.base_offset;
-  // Earlier gaps are not stored, but no batch behind one of them reaches into the last.
-  const bool is_in_place = base == last_gap.to || (base <= end && end != last_gap.from) ||
-                           header.end_offset() <= last_gap.from;
-  return !is_in_place || epochs.EpochAt(base).value_or(header.leader_epoch) != header.leader_epoch;
+  // The epochs begin at the log start, which may divide the first batch.
+  const std::optional<LeaderEpoch> epoch = epochs.EpochAt(header.last_offset());
+  return gaps.BaseAfter(end).value_or(header.base_offset) != header.base_offset ||
+         epoch.value_or(header.leader_epoch) != header.leader_epoch;
 }
 
 std::string TailIndex::Encode() const {
   std::string body;
-  codec::Writer(&body).Fixed(last_gap.from.value());
-  codec::Writer(&body).Fixed(last_gap.to.value());
+  codec::Writer fields(&body);
+  fields.Fixed(gaps.known_from().value());
+  fields.Fixed(static_cast<uint32_t>(gaps.all().size()));
+  for (const OffsetGaps::Gap& gap : gaps.all()) {
+    fields.Fixed(gap.from.value());
+    fields.Fixed(gap.to.value());
+  }
   body += EncodeEpochCheckpoint(epochs);
   std::string bytes(kMagic);
   codec::Writer out(&bytes);
@@ -42,10 +74,14 @@ std::optional<TailIndex> TailIndex::Decode(std::string_view bytes) {
   const auto body = in.NullableRun();
   if (in.failed() || !body || codec::Crc32c(*body) != checksum) return std::nullopt;
   codec::Reader fields(*body);
-  const Gap gap{Offset(fields.Fixed<int64_t>()), Offset(fields.Fixed<int64_t>())};
+  OffsetGaps gaps(Offset(fields.Fixed<int64_t>()));
+  for (auto left = fields.Fixed<uint32_t>(); left > 0 && !fields.failed(); --left) {
+    const Offset from(fields.Fixed<int64_t>());
+    gaps.Add(from, Offset(fields.Fixed<int64_t>()));
+  }
   auto epochs = DecodeEpochCheckpoint(fields.rest());
   if (fields.failed() || !epochs) return std::nullopt;
-  return TailIndex{gap, *std::move(epochs)};
+  return TailIndex{std::move(gaps), *std::move(epochs)};
 }
 
 host::Task<Result<std::optional<TailIndex>>> TailIndexFile::Recover() {

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/records/batch.h"
 #include "storage/log/files.h"
@@ -24,14 +25,34 @@ namespace weir::log {
 inline constexpr FileName kTailIndexName{Offset::Max(), FileKind::kOffsetIndex,
                                          FileStage::kCleaned};
 
-struct TailIndex {
-  // No gap follows this one, which may be empty.
+// The offsets that are missing from a log, as far as they lie at or above `known_from()`.
+class OffsetGaps {
+ public:
   struct Gap {
     Offset from;
     Offset to;
   };
 
-  Gap last_gap;
+  explicit OffsetGaps(Offset known_from = Offset(0)) : known_from_(known_from) {}
+
+  Offset known_from() const { return known_from_; }
+  const std::vector<Gap>& all() const { return gaps_; }
+  // Where the batch begins whose predecessor ends at `end`, if that is known.
+  std::optional<Offset> BaseAfter(Offset end) const;
+
+  // The log ended at `from`, and continues at `to`. The range may be empty.
+  void Add(Offset from, Offset to);
+  void TruncateTo(Offset end);
+  void DropBefore(Offset start);
+
+ private:
+  Offset known_from_;
+  // They ascend, and do not touch.
+  std::vector<Gap> gaps_;
+};
+
+struct TailIndex {
+  OffsetGaps gaps;
   LeaderEpochs epochs;
 
   // Whether this cannot be the header of the batch whose predecessor ends at `end`.

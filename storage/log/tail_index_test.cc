@@ -119,6 +119,45 @@ TEST(TailIndex, VerifiesTheBatchBeforeAGapThatWasCutOff) {
   EXPECT_EQ(t.log->end(), Offset(1));
 }
 
+TEST(TailIndex, VerifiesEveryBatchThatATornTailCanLeaveLast) {
+  const std::vector<Stamp> stamps = {{0, 2}, {1, 2}, {2, 2}, {9, 2}, {10, 2}, {20, 2}, {30, 2}};
+  for (size_t last = 1; last < stamps.size(); ++last) {
+    for (char offset = 0; offset < 40; ++offset) {
+      Follower t(/*flush=*/false);
+      t.Receive(stamps);
+      t.world.Find(PathOf(RecordsName(Offset(0))))->resize((last + 1) * Stamped({}).size());
+      t.Corrupt(last, {offset, 2});
+      const size_t kept = offset == stamps.at(last).offset ? last : last - 1;
+      // The next batch can contradict one behind a gap, and recovery then truncates both.
+      const bool overlaps = offset <= stamps.at(last - 1).offset && (last == 4 || last == 6);
+      ASSERT_EQ(t.log->end(), Offset(stamps.at(overlaps ? kept - 1 : kept).offset + 1))
+          << "batch " << last << " at offset " << int{offset};
+    }
+  }
+}
+
+TEST(TailIndex, VerifiesTheEpochOfABatchThatTheLogStartDivides) {
+  Follower t;
+  ASSERT_TRUE(t.Wait<Result<void>>([&](auto done) { t.log->Restart(Offset(1), std::move(done)); }));
+  std::string batch = BatchOf("value", 2).ToString();
+  batch.replace(records::kLengthCountsFrom, sizeof(int32_t), {0, 0, 0, 2});
+  ASSERT_TRUE(t.log->AppendAsFollower(Bytes::FromString(batch), LeaderEpoch(2)));
+  t.world.RunAll();
+  t.Open();
+  ASSERT_EQ(t.log->end(), Offset(2));
+  t.world.Find(PathOf(RecordsName(Offset(0))))->at(records::kStampedBytes - 1) = 3;
+  t.Open();
+  EXPECT_EQ(t.log->end(), Offset(1));
+}
+
+TEST(TailIndex, StaysSmallWhileAFollowerCopiesManyGaps) {
+  Follower t(/*flush=*/false);
+  t.options.recovery_bytes = 80 << 10;
+  t.Open();
+  for (char offset = 0; offset < 120; offset += 2) t.Receive({{offset, 2}});
+  EXPECT_LT(t.world.Find(PathOf(kTailIndexName.ToString()))->size(), 256U);
+}
+
 TEST(TailIndex, KeepsTheGapsThatRecoveryFound) {
   Follower t;
   t.Receive({{0, 2}, {4, 2}, {9, 2}, {10, 2}});

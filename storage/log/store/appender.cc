@@ -12,6 +12,13 @@ namespace weir::log {
 
 using records::BatchHeader;
 
+namespace {
+
+// A gap counts as this much towards the next checkpoint, which keeps the tail index small.
+constexpr uint64_t kBytesPerGap = 8 << 10;
+
+}  // namespace
+
 Appender::Appender(LogState& log, SegmentFiles& files, Syncer& syncer,
                    RecoveryPoint& recovery_point, uint64_t unmarked_bytes)
     : log_(log),
@@ -28,7 +35,8 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   CHECK_EQ(SizeOf(pieces), header.size());
   if (header.base_offset > ends.end) {
     has_gap_ = is_tail_index_stale_ = true;
-    log_.last_gap = {ends.end, header.base_offset};
+    log_.gaps.Add(ends.end, header.base_offset);
+    unmarked_bytes_ += kBytesPerGap;
   }
   if (header.leader_epoch != log_.folds.epochs.latest()) is_tail_index_stale_ = true;
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
@@ -67,6 +75,7 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
 void Appender::BeginBelowStart(Offset base) {
   log_.ends.end = base;
   log_.folds.epochs.TruncateTo(base);
+  log_.gaps.TruncateTo(base);
 }
 
 void Appender::BeginPlanned(Offset base, WallTime now) {
@@ -84,8 +93,8 @@ void Appender::BeginPlanned(Offset base, WallTime now) {
 
 void Appender::PlanFromFiles() {
   const Offset end = log_.ends.end;
-  const bool ends_with_batch = !log_.segments.empty() && log_.segments.back()->end() == end;
-  if (!ends_with_batch || log_.last_gap.to >= end) log_.last_gap = {end, end};
+  log_.gaps.TruncateTo(end);
+  if (!log_.segments.empty()) log_.gaps.Add(log_.segments.back()->end(), end);
   is_tail_index_stale_ = true;
   BeginPlanned(log_.ends.end, log_.host.clock.WallNow());
   if (!log_.segments.has_active()) return;
@@ -181,7 +190,7 @@ bool Appender::LacksGapsMarker() const {
 // It also describes the batches that are still pending.
 host::Task<Result<void>> Appender::UpdateTailIndex() {
   if (!std::exchange(is_tail_index_stale_, false)) co_return Result<void>();
-  TailIndex index{log_.last_gap, log_.folds.epochs};
+  TailIndex index{log_.gaps, log_.folds.epochs};
   if (const auto& saved = recovery_point_.checkpoint()) index.epochs.DropBefore(saved->end);
   co_return co_await log_.tail_index.Write(std::move(index));
 }

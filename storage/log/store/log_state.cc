@@ -30,7 +30,7 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions},
       transaction_indexes(recovered.transaction_indexes),
       tail_index(its_host.disk, folder),
-      last_gap(recovered.last_gap) {
+      gaps(recovered.gaps) {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);
   for (const SegmentPointer& segment : segments.all()) {

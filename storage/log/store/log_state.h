@@ -71,7 +71,7 @@ struct LogState {
   Folds folds;
   TransactionIndexes transaction_indexes;
   TailIndexFile tail_index;
-  TailIndex::Gap last_gap;
+  OffsetGaps gaps;
   RecentBatches recent;
 
   // What is spawned holds its parts.

@@ -238,6 +238,7 @@ host::Task<Result<void>> RecoveryPoint::Write(Checkpoint checkpoint, Names names
   if (wrote) wrote = co_await RenamePath(disk, path + ".new", path);
   if (wrote && names == Names::kSynced) wrote = co_await SyncFolderNames(disk, log_.folder);
   if (wrote) {
+    log_.gaps.DropBefore(checkpoint.end);
     checkpoint_ = std::move(checkpoint);
     checkpointed_at_ = log_.host.clock.Now();
   }
