@@ -36,7 +36,7 @@ constexpr Planted kPlanted[] = {
     {"log: the name of a segment is not synced", "machines_fail_together", 50, 2},
     {"journal: committed before the sync", "power_fails_everywhere", 20},
     {"journal: room is made before the segments are synced", "power_fails_everywhere", 50},
-    {"journal: what is found counts as synced", "one_replica_alone", 200, 55},
+    {"journal: what is found counts as synced", "one_replica_alone", 1000, 232},
     {"shards: a record counts as committed when the journal receives it",
      "shards_change_at_restarts", 50, 2},
     {"shards: the journal's tails are not handed over", "shards_change_at_restarts", 20, 2},
