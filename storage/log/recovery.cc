@@ -126,8 +126,8 @@ class Recovery {
   std::shared_ptr<const void> turn_;
   Folder folder_;
   Recovered found_;
-  // It describes only the last segment, and is loaded when that is scanned.
-  std::optional<TailIndex> tail_index_;
+  // It knows nothing until the last segment is scanned, which is the only one that it describes.
+  TailIndex tail_index_{OffsetGaps(Offset::Max()), {}};
   // What is to be folded again from the records below the recovery point: epochs all, producers
   // from their snapshot on.
   bool refolds_epochs_ = false;
@@ -441,7 +441,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
   if (is_last) {
     auto index = co_await TailIndexFile(disk_, folder_.path).Recover();
     if (!index) co_return std::unexpected(index.error());
-    tail_index_ = *std::move(index);
+    tail_index_ = std::move(*index).value_or(tail_index_);
   }
   const size_t known_damages = found_.damages.size();
   auto end = co_await ScanGrown(*records, *size, segment);
@@ -507,7 +507,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
   SegmentFold& fold = segment->file.fold;
   while (!end.fault.empty()) {
     if (is_last && Restores(journaled_, found_.end, size - end.position)) break;
-    auto behind = co_await BehindRot(records, path, end.position, size, found_.end);
+    auto behind = co_await BehindRot(records, path, end.position, size, found_.end, &tail_index_);
     if (!behind) co_return std::unexpected(behind.error());
     if (!*behind) break;
     Damage damage = DamageAt(path, end.position, found_.end, (*behind)->offset, end.fault);
@@ -539,8 +539,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
 
 // A leader tells its followers where each epoch ends, also before its own log is repaired.
 void Recovery::TakeEpochsWithin(const Damage& damage) {
-  if (!tail_index_) return;
-  for (const auto& [epoch, start] : tail_index_->epochs.runs()) {
+  for (const auto& [epoch, start] : tail_index_.epochs.runs()) {
     if (start < damage.from || start >= damage.to || epoch < EpochBefore(start)) continue;
     found_.epochs.TruncateTo(start);
     found_.epochs.Assign(epoch, start);
@@ -563,7 +562,7 @@ std::string Recovery::WhyNotNext(const BatchHeader& header, const Segment& segme
   if (Contradicts(journaled_, found_.end, header)) {
     return "a batch has another offset or leader epoch than in the journal";
   }
-  if (tail_index_ && tail_index_->Contradicts(found_.end, header)) {
+  if (tail_index_.Contradicts(found_.end, header)) {
     return "a batch has another offset or leader epoch than in the tail index";
   }
   return "";

@@ -43,18 +43,17 @@ bool HasUnwritten(std::string_view bytes) {
 // What may be read to find one: what records contain may look like batches, and begin anywhere.
 constexpr size_t kReadMost = 64 << 20;
 
-// The offset of the batch at the front of `bytes`, if it is whole and may follow. No more is read
-// for it than `left`, from which that goes.
-std::optional<Offset> WholeAt(std::string_view bytes, Offset least, size_t& left) {
-  if (bytes.size() < kHeaderBytes) return std::nullopt;
+// Whether the batch at the front of `bytes` is whole and may follow. No more is read for it than
+// `left`, from which that goes.
+bool IsWholeAt(std::string_view bytes, Offset least, size_t& left) {
+  if (bytes.size() < kHeaderBytes) return false;
   auto header = records::ParseHeader(bytes);
-  if (!header || header->base_offset <= least || bytes.size() < header->size()) return std::nullopt;
+  if (!header || header->base_offset <= least || bytes.size() < header->size()) return false;
   // No batch spans more offsets than that, and it is what the batches before it lost.
   constexpr int64_t kOffsetsMax = int64_t{1} << 31;
-  if (header->base_offset - least > kOffsetsMax || header->size() > left) return std::nullopt;
+  if (header->base_offset - least > kOffsetsMax || header->size() > left) return false;
   left -= header->size();
-  if (!records::ParseBatch(bytes)) return std::nullopt;
-  return header->base_offset;
+  return records::ParseBatch(bytes).has_value();
 }
 
 // An offset that begins near the end of a sector may have lost just its high bytes.
@@ -67,15 +66,16 @@ bool LacksHighBytes(Offset found, Offset expected, uint64_t position) {
 // The batch at the front of `bytes` is whole and out of place. It is corrupt if the next one begins
 // where it should have ended. Otherwise it is what a crash may leave of a log that was cut.
 std::optional<WholeBatch> BehindMisplaced(std::string_view bytes, records::BatchHeader header,
-                                          Offset expected) {
+                                          Offset expected, const LeaderEpochs& epochs) {
   WholeBatch behind{0, expected};
   const auto pass = [&](const records::BatchHeader& batch) {
     behind = {behind.position + batch.size(), behind.offset + batch.last_offset_delta + 1};
     return records::ParseBatch(bytes.substr(behind.position));
   };
   auto next = pass(header);
-  // Either of two leader epochs that are out of order may be the corrupt one.
-  if (next && next->base_offset == behind.offset && next->leader_epoch < header.leader_epoch) {
+  // Either of two leader epochs that are out of order may be corrupt, unless the index tells which.
+  if (next && next->base_offset == behind.offset && next->leader_epoch < header.leader_epoch &&
+      next->leader_epoch != epochs.EpochAt(behind.offset)) {
     next = pass(*next);
   }
   if (!next || next->base_offset != behind.offset) return std::nullopt;
@@ -89,26 +89,57 @@ bool HasChecksum(std::string_view bytes, const records::BatchHeader& header, siz
   return codec::Crc32c(bytes.substr(records::kChecksumCoversFrom)) == header.checksum;
 }
 
+// Where the batch behind `header` begins, if the one before `header` ends at `end`.
+std::optional<Offset> BaseBehind(const records::BatchHeader& header, Offset end,
+                                 const OffsetGaps& gaps) {
+  const std::optional<Offset> base = gaps.BaseAfter(end);
+  if (!base || header.count != int64_t{header.last_offset_delta} + 1) return std::nullopt;
+  return gaps.BaseAfter(*base + int64_t{header.count});
+}
+
+// The offset of a batch behind a corrupt one may be corrupt too. This passes over the batches from
+// `position` on whose offset one neighbour disputes, and the other does not confirm.
+std::optional<WholeBatch> FirstInPlace(std::string_view bytes, size_t position,
+                                       std::optional<Offset> expected, const OffsetGaps& gaps) {
+  for (auto batch = records::ParseBatch(bytes.substr(position)); batch;) {
+    const Offset base = batch->base_offset;
+    auto next = records::ParseBatch(bytes.substr(position + batch->size()));
+    const std::optional<Offset> after = next ? gaps.BaseAfter(batch->end_offset()) : std::nullopt;
+    if (expected == base || (after ? after == next->base_offset : !expected)) {
+      return WholeBatch{position, base};
+    }
+    expected = gaps.BaseAfter(expected.value_or(base) + int64_t{batch->last_offset_delta} + 1);
+    position += batch->size();
+    batch = std::move(next);
+  }
+  return std::nullopt;
+}
+
 // As BehindRot, with the result's position in `bytes`.
-std::optional<WholeBatch> Behind(std::string_view bytes, uint64_t position, Offset least) {
+std::optional<WholeBatch> Behind(std::string_view bytes, uint64_t position, Offset least,
+                                 const TailIndex& index) {
   if (LacksFirstSector(bytes, position)) return std::nullopt;
   const auto header = records::ParseHeader(bytes.substr(0, kHeaderBytes));
   if (header && records::ParseBatch(bytes)) {
     if (LacksHighBytes(header->base_offset, least, position)) return std::nullopt;
-    return BehindMisplaced(bytes, *header, least);
+    return BehindMisplaced(bytes, *header, least, index.epochs);
   }
   constexpr size_t kMagicAt = 16;
   size_t left = kReadMost;
   for (size_t at = 1; at + kHeaderBytes <= bytes.size(); ++at) {
     if (bytes[at + kMagicAt] != records::kMagic) continue;
-    const auto offset = WholeAt(bytes.substr(at), least, left);
-    if (!offset) continue;
+    if (!IsWholeAt(bytes.substr(at), least, left)) continue;
     const std::string_view broken = bytes.substr(0, at);
-    if (header && HasChecksum(broken, *header, left)) return WholeBatch{at, *offset};
+    const bool has_checksum = header && HasChecksum(broken, *header, left);
     // What a batch contains may look like batches.
-    if (header && at < header->size()) continue;
-    if (HasUnwritten(broken)) break;
-    return WholeBatch{at, *offset};
+    if (!has_checksum && header && at < header->size()) continue;
+    if (!has_checksum && HasUnwritten(broken)) break;
+    std::optional<Offset> expected;
+    if (header && (has_checksum || at == header->size())) {
+      expected = BaseBehind(*header, least, index.gaps);
+    }
+    const std::optional<WholeBatch> behind = FirstInPlace(bytes, at, expected, index.gaps);
+    return behind && behind->offset > least ? behind : std::nullopt;
   }
   return std::nullopt;
 }
@@ -117,10 +148,10 @@ std::optional<WholeBatch> Behind(std::string_view bytes, uint64_t position, Offs
 
 host::Task<Result<std::optional<WholeBatch>>> BehindRot(FilePointer file, std::string path,
                                                         uint64_t position, uint64_t size,
-                                                        Offset least) {
+                                                        Offset least, const TailIndex* index) {
   auto read = co_await ReadFile(file, position, std::min(kReach, size - position));
   if (!read) co_return std::unexpected(read.error().While("reading " + path));
-  std::optional<WholeBatch> behind = Behind(read->view(), position, least);
+  std::optional<WholeBatch> behind = Behind(read->view(), position, least, *index);
   if (behind) behind->position += position;
   co_return behind;
 }

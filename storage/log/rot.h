@@ -11,13 +11,14 @@
 #include "common/base/ids.h"
 #include "storage/log/files.h"
 #include "storage/log/intact_batch.h"
+#include "storage/log/tail_index.h"
 
 namespace weir::log {
 
 // The next whole batch behind what is no batch at `position` of a file of `size` bytes, if that is
-// rot. Batches there begin at `least` or above.
+// rot. Batches there begin at `least` or above. `index` is not null, and outlives the call.
 host::Task<Result<std::optional<WholeBatch>>> BehindRot(FilePointer file, std::string path,
                                                         uint64_t position, uint64_t size,
-                                                        Offset least);
+                                                        Offset least, const TailIndex* index);
 
 }  // namespace weir::log

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/log/tail_index.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -94,7 +96,9 @@ host::Task<Result<std::optional<TailIndex>>> TailIndexFile::Recover() {
   auto synced = co_await WriteFile(*file, 0, Pieces(1, *bytes));
   if (synced) synced = co_await SyncFile(*file);
   if (!synced) co_return std::unexpected(synced.error().While("syncing " + path_));
-  co_return TailIndex::Decode(bytes->view());
+  std::optional<TailIndex> index = TailIndex::Decode(bytes->view());
+  LOG_IF(WARNING, !index) << path_ << " is incomplete or corrupt; recovering without it";
+  co_return index;
 }
 
 host::Task<Result<void>> TailIndexFile::Write(TailIndex index) {

@@ -84,6 +84,34 @@ TEST(TailIndex, KeepsTheBoundaryOfAnEpochInPlace) {
   }
 }
 
+TEST(TailIndex, KeepsTheLastBatchBehindARaisedEpoch) {
+  Follower t;
+  t.Receive({{0, 2}, {1, 2}, {2, 2}});
+  t.Corrupt(1, {1, 3});
+  EXPECT_EQ(t.log->end(), Offset(3));
+  ASSERT_EQ(t.log->damages().size(), 1U);
+  EXPECT_EQ(t.log->damages().front().to, Offset(2));
+}
+
+TEST(TailIndex, VerifiesTheOffsetBehindACorruptBatch) {
+  const size_t size = Stamped({}).size();
+  // The header says where the corrupt batch ends, unless that is what is corrupt.
+  for (const size_t corrupt_byte : {size - 2, records::kStampedBytes}) {
+    Follower t;
+    t.Receive({{0, 2}, {1, 2}, {2, 2}, {3, 2}, {4, 2}});
+    t.world.Find(PathOf(RecordsName(Offset(0))))->at(size + corrupt_byte) ^= 1;
+    t.Corrupt(2, {18, 2});
+    EXPECT_EQ(t.log->end(), Offset(5));
+    ASSERT_EQ(t.log->damages().size(), 1U);
+    EXPECT_EQ(t.log->damages().front().to, Offset(3));
+  }
+  Follower t;
+  t.Receive({{0, 2}, {1, 2}, {2, 2}});
+  t.world.Find(PathOf(RecordsName(Offset(0))))->at((2 * size) - 2) ^= 1;
+  t.Corrupt(2, {18, 2});
+  EXPECT_EQ(t.log->end(), Offset(1));
+}
+
 TEST(TailIndex, FollowsATruncation) {
   Follower t;
   t.Receive({{0, 2}, {5, 3}, {6, 3}});
