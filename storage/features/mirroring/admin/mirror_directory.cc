@@ -10,6 +10,7 @@
 #include "common/metadata/topic_name.h"
 #include "common/mirroring/sync_node.h"
 #include "common/security/admin/redaction.h"
+#include "common/text/utf8.h"
 #include "storage/features/mirroring/core/problem.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
 #include "storage/internal_client/lookups.h"
@@ -148,7 +149,8 @@ AdminCall<kafka::client::MetadataPtr> MirrorDirectory::LogIn(kafka::client::Clie
                      "the bootstrap servers are this cluster's own; give those of the cluster to "
                      "copy from, and run the command at the one to copy to");
   }
-  if (id.empty() || id.size() > metadata::kTopicNameMax || PrintableExcerpt(id) != id) {
+  if (id.empty() || id.size() > metadata::kTopicNameMax || !IsAscii(id) ||
+      PrintableExcerpt(id) != id) {
     co_return Refuse(ErrorCode::kInvalidConfig,
                      "the source has no valid cluster id, so another cluster could take its place "
                      "unnoticed; a source must be Kafka 2.8 or later, or compatible with it");
