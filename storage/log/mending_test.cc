@@ -569,6 +569,40 @@ TEST(Mending, ACompactedLogTakesWhatAnotherHasLeftOfWhatIsLost) {
   }
 }
 
+TEST(Mending, RewritesASegmentWithALargeRange) {
+  constexpr int kLarge = 24;
+  const LogOptions options{.roll = {.bytes = 21 << 20}, .compacted = true};
+  Pair t(options);
+  for (LogFixture* log : {static_cast<LogFixture*>(&t), &t.whole}) {
+    for (int i = 0; i < kLarge; ++i) {
+      ASSERT_TRUE(log->Append(BatchOf(std::string(1'000'000, 'L')), 3));
+    }
+    log->world.RunAll();
+  }
+  t.File(0)->resize(1000);
+  t.Look();
+  ASSERT_GT(t.Heal(), 16);
+  EXPECT_TRUE(t.log->damages().empty());
+  EXPECT_TRUE(*t.File(0) == *t.Twin(0));
+}
+
+TEST(Mending, LeavesNoFileOfARewriteThatIsNoLongerNeeded) {
+  const auto has_file = [](const MemoryWorld& world) {
+    return std::ranges::any_of(world.Paths(), [](auto& path) { return path.ends_with(".mended"); });
+  };
+  LogOptions options = Pair::Options();
+  options.compacted = true;
+  Pair t(options);
+  t.File(0)->clear();
+  t.Look();
+  ASSERT_TRUE(t.Diagnose());
+  ASSERT_TRUE(t.Mend(*t.whole.Read(0, 1)));
+  ASSERT_TRUE(has_file(t.world));
+  ASSERT_TRUE(t.DeleteBefore(t.Bases()[1]));
+  EXPECT_EQ(t.Heal(), 0);
+  EXPECT_FALSE(has_file(t.world));
+}
+
 TEST(Mending, OfACompactedLogGoesOnAfterACrashAtAnyStep) {
   int mended = 0;
   for (int steps = 0; steps < 90; ++steps) {

@@ -13,11 +13,12 @@ namespace {
 
 using records::BatchRun;
 
-// One that is compacted less may have much more of the same offsets.
-constexpr size_t kGatheredMax = 16 << 20;
-
 std::unexpected<Error> NotIt(const std::string& why) {
   return Fail(Error::Kind::kInvalid, "not what was damaged: " + why);
+}
+
+std::unexpected<Error> StillWriting() {
+  return Fail(Error::Kind::kUnavailable, "an earlier attempt at the repair is still running");
 }
 
 // Of batches that were checked.
@@ -53,8 +54,18 @@ bool CoversTimestamps(const Segment& segment, const Bytes& batches) {
   return true;
 }
 
-// [from, to) of one file to the end of another, which `*end` says.
-host::Task<Result<void>> CopyTo(FilePointer target, uint64_t* end, FilePointer source,
+// Adds the first offset of each leader epoch.
+void AddEpochs(const Bytes& batches, std::vector<LeaderEpochs::Run>& epochs) {
+  BatchRun run(batches, BatchRun::Check::kHeaders);
+  while (auto batch = run.Next().value_or(std::nullopt)) {
+    const records::BatchHeader& header = batch->header;
+    if (!epochs.empty() && epochs.back().epoch == header.leader_epoch) continue;
+    epochs.push_back({header.leader_epoch, header.base_offset});
+  }
+}
+
+// Copies [from, to) of one file to `position` of another.
+host::Task<Result<void>> CopyTo(FilePointer target, uint64_t position, FilePointer source,
                                 uint64_t from, uint64_t to) {
   constexpr uint64_t kPieceBytes = 1 << 20;
   while (from < to) {
@@ -64,11 +75,11 @@ host::Task<Result<void>> CopyTo(FilePointer target, uint64_t* end, FilePointer s
     // The lost end of a file is a damaged range of its own. Zeros keep its place until its repair.
     if (piece->empty()) *piece = Bytes::FromString(std::string(length, '\0'));
     const uint64_t size = piece->size();
-    auto wrote = co_await WriteFile(target, *end, Pieces(1, std::move(*piece)),
+    auto wrote = co_await WriteFile(target, position, Pieces(1, std::move(*piece)),
                                     host::WriteHint::kBackground);
     if (!wrote) co_return wrote;
     from += size;
-    *end += size;
+    position += size;
   }
   co_return Result<void>();
 }
@@ -85,7 +96,10 @@ host::Task<Result<std::optional<Damage>>> Mender::Diagnose() {
   // The log may have changed meanwhile. If it has not, this reads nothing.
   if (found) found = co_await search_.Diagnose();
   if (!found) co_return found;
-  if (!*found) gathered_.reset();
+  if (is_writing_) co_return StillWriting();
+  const bool goes_on =
+      gathered_ && *found == gathered_->damage && FrontOf(**found) == gathered_->front;
+  if (!goes_on) co_await DropGathered();
   if (*found) **found = Lacking(**found);
   co_return found;
 }
@@ -134,6 +148,7 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   }
   co_await log_.turns.BeforeArranging();
   if (log_.turns.IsOver()) co_return log_.Over();
+  if (is_writing_) co_return StillWriting();
   auto end = EndOfMending(batches);
   if (!end) co_return std::unexpected(end.error());
   const Damage& damage = log_.damages.first();
@@ -144,7 +159,12 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   const bool is_gathering = gathered_ && gathered_->damage == damage;
   if ((log_.options.compacted || differs || is_gathering || needs_new_indexes) &&
       ClosedWith(damage)) {
-    co_return co_await Gather(std::move(batches), *end);
+    is_writing_ = true;
+    auto gathered = co_await Gather(std::move(batches), *end);
+    // There may be no room for it.
+    if (!gathered) co_await DropGathered();
+    is_writing_ = false;
+    co_return gathered;
   }
   if (!fits) {
     co_return NotIt(std::to_string(batches.size()) + " bytes up to offset " +
@@ -221,24 +241,64 @@ host::Task<Result<void>> Mender::WriteMended(Bytes batches, Offset end) {
   // What was read meanwhile is read again.
   log_.segments.Rewritten();
   log_.damages.Mended(damage, size, end);
-  if (auto taken = co_await replacer_.TakeEpochsOf(std::move(batches)); !taken) co_return taken;
+  std::vector<LeaderEpochs::Run> epochs;
+  AddEpochs(batches, epochs);
+  CO_RETURN_IF_ERROR(co_await replacer_.TakeEpochs(std::move(epochs)));
   if (!recovery_point_.checkpoint()) co_return Result<void>();
   co_return co_await recovery_point_.Write(*recovery_point_.checkpoint(),
                                            RecoveryPoint::Names::kLater);
 }
 
+// No replica sends deleted batches. One may have been a marker, so the batches before them go too.
+uint64_t Mender::FrontOf(const Damage& damage) const {
+  const bool drops_front = damage.from < log_.ends.start && log_.folds.transactions.has_any();
+  return drops_front ? 0 : damage.position;
+}
+
 host::Task<Result<void>> Mender::Gather(Bytes batches, Offset end) {
   const Damage damage = log_.damages.first();
-  if (!gathered_ || gathered_->damage != damage) gathered_ = Gathered{damage, {}, damage.from};
-  const bool is_last = batches.empty() || end == damage.to;
-  gathered_->next = end;
-  gathered_->batches.push_back(std::move(batches));
-  if (SizeOf(gathered_->batches) > kGatheredMax) {
-    gathered_.reset();
-    co_return weir::Fail(Error::Kind::kInvalid, "more than fits, until it is compacted there");
+  if (!gathered_ || gathered_->damage != damage) {
+    const FileName name{ClosedWith(damage)->base(), FileKind::kRecords, FileStage::kMended};
+    gathered_ = Gathered{.damage = damage,
+                         .fresh = {.path = log_.Path(name.ToString())},
+                         .front = FrontOf(damage),
+                         .next = damage.from};
   }
+  if (gathered_->front + gathered_->bytes + batches.size() > INT32_MAX) {
+    co_return weir::Fail(Error::Kind::kInvalid, "the batches do not fit into a segment of 2 GiB");
+  }
+  const bool is_last = batches.empty() || end == damage.to;
+  CO_RETURN_IF_ERROR(co_await WriteGathered(std::move(batches)));
+  gathered_->next = end;
   if (!is_last) co_return Result<void>();
-  co_return co_await Splice(*std::exchange(gathered_, std::nullopt));
+  co_return co_await Splice();
+}
+
+host::Task<Result<void>> Mender::WriteGathered(Bytes batches) {
+  Replacement& fresh = gathered_->fresh;
+  const bool is_first = gathered_->bytes == 0;
+  auto file = co_await OpenFile(log_.host.disk, fresh.path,
+                                is_first ? host::OpenMode::kCreate : host::OpenMode::kWrite);
+  if (!file) co_return std::unexpected(file.error());
+  Result<void> done;
+  if (is_first) done = co_await TruncateFile(*file, 0);
+  if (done && !batches.empty()) {
+    done = co_await WriteFile(*file, gathered_->front + gathered_->bytes, Pieces(1, batches),
+                              host::WriteHint::kBackground);
+  }
+  if (!done) co_return std::unexpected(done.error().While("writing " + fresh.path));
+  gathered_->bytes += batches.size();
+  fresh.has_new_transactions |= HasTransactionalRecords(batches);
+  AddEpochs(batches, fresh.mended_epochs);
+  co_return done;
+}
+
+host::Task<void> Mender::DropGathered() {
+  if (!gathered_) co_return;
+  std::string path = gathered_->fresh.path;
+  gathered_.reset();
+  // Recovery removes it otherwise.
+  std::ignore = co_await RemovePath(log_.host.disk, std::move(path));
 }
 
 SegmentPointer Mender::ClosedWith(const Damage& damage) const {
@@ -249,33 +309,26 @@ SegmentPointer Mender::ClosedWith(const Damage& damage) const {
 }
 
 // Nothing else is held up while the segment, which changes no more, is copied.
-host::Task<Result<void>> Mender::Splice(Gathered all) {
-  const Damage& damage = all.damage;
-  SegmentPointer segment = ClosedWith(damage);
-  const FileName name{segment->base(), FileKind::kRecords, FileStage::kMended};
-  Replacement fresh{.path = log_.Path(name.ToString()),
-                    .damages = {},
-                    .mended = weir::Join(all.batches),
-                    .layout = log_.segments.seen().layout};
-  fresh.has_new_transactions =
-      fresh.mended.size() != damage.bytes && HasTransactionalRecords(fresh.mended);
-  // No replica sends deleted batches. One may have been a marker, so the batches before them go
-  // too.
-  const bool drops_front = damage.from < log_.ends.start && log_.folds.transactions.has_any();
-  const uint64_t front = drops_front ? 0 : damage.position;
+host::Task<Result<void>> Mender::Splice() {
+  const Damage damage = gathered_->damage;
+  const SegmentPointer segment = ClosedWith(damage);
+  if (!segment || log_.damages.empty() || log_.damages.first() != damage) {
+    co_return weir::Fail(Error::Kind::kUnavailable, "the log has changed during the repair");
+  }
+  Replacement fresh = gathered_->fresh;
+  fresh.layout = log_.segments.seen().layout;
+  fresh.has_new_transactions &= gathered_->bytes != damage.bytes;
   for (Damage other : log_.damages.all()) {
     if (other == damage || other.file != damage.file) continue;
     if (other.position > damage.position) {
-      other.position += front + fresh.mended.size() - damage.position - damage.bytes;
+      other.position += gathered_->front + gathered_->bytes - damage.position - damage.bytes;
     }
     fresh.damages.push_back(std::move(other));
   }
-  auto wrote = co_await WriteSpliced(segment, front, damage, fresh);
-  if (!wrote) {
-    // There may be no room for it.
-    std::ignore = co_await RemovePath(log_.host.disk, fresh.path);
+  if (auto wrote = co_await WriteSpliced(segment); !wrote) {
     co_return std::unexpected(wrote.error().While("writing " + fresh.path));
   }
+  gathered_.reset();
   std::vector<Offset> itself(1, segment->base());
   auto replaced = co_await replacer_.Replace(std::move(itself), std::move(fresh));
   // There is more than was known: all of it is looked at again.
@@ -283,23 +336,17 @@ host::Task<Result<void>> Mender::Splice(Gathered all) {
   co_return replaced;
 }
 
-host::Task<Result<void>> Mender::WriteSpliced(SegmentPointer segment, uint64_t front, Damage damage,
-                                              Replacement fresh) {
+host::Task<Result<void>> Mender::WriteSpliced(SegmentPointer segment) {
+  const Gathered& all = *gathered_;
   auto source = co_await files_.Reader(segment);
   if (!source) co_return std::unexpected(source.error());
-  auto target = co_await OpenFile(log_.host.disk, fresh.path, host::OpenMode::kCreate);
+  auto target = co_await OpenFile(log_.host.disk, all.fresh.path, host::OpenMode::kWrite);
   if (!target) co_return std::unexpected(target.error());
-  uint64_t end = 0;
-  auto done = co_await TruncateFile(*target, 0);
-  if (done) done = co_await CopyTo(*target, &end, *source, 0, front);
-  if (done && !fresh.mended.empty()) {
-    done = co_await WriteFile(*target, end, Pieces(1, fresh.mended));
-  }
-  end += fresh.mended.size();
-  const uint64_t behind = damage.position + damage.bytes;
-  if (done) done = co_await CopyTo(*target, &end, *source, behind, segment->bytes());
-  if (done) done = co_await SyncFile(*target);
-  co_return done;
+  CO_RETURN_IF_ERROR(co_await CopyTo(*target, 0, *source, 0, all.front));
+  const uint64_t behind = all.damage.position + all.damage.bytes;
+  CO_RETURN_IF_ERROR(
+      co_await CopyTo(*target, all.front + all.bytes, *source, behind, segment->bytes()));
+  co_return co_await SyncFile(*target);
 }
 
 }  // namespace weir::log

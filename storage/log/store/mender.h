@@ -4,8 +4,8 @@
 // and a crash leaves it damaged as it was, or less.
 //
 // Where a log is or was compacted, each replica has kept other records. What another has of the
-// offsets that were lost is right here too, but has another size: it is gathered until all is
-// there, and then the segment is written anew with it.
+// offsets that were lost is right here too, but has another size: it is gathered in a new file,
+// which then takes the rest of the segment, and its place.
 #pragma once
 
 #include <optional>
@@ -36,7 +36,10 @@ class Mender {
   // What came from another replica, of a damage in a segment that is compacted.
   struct Gathered {
     Damage damage;
-    Pieces batches;
+    // The new file. The batches are written behind the `front` bytes that the segment keeps.
+    Replacement fresh;
+    uint64_t front = 0;
+    uint64_t bytes = 0;
     // All before it has come.
     Offset next;
   };
@@ -51,11 +54,14 @@ class Mender {
   // Null where it is still written.
   SegmentPointer ClosedWith(const Damage& damage) const;
   host::Task<Result<void>> WriteMended(Bytes batches, Offset end);
+  // How many of the bytes before the damage a rewritten segment keeps.
+  uint64_t FrontOf(const Damage& damage) const;
   host::Task<Result<void>> Gather(Bytes batches, Offset end);
-  host::Task<Result<void>> Splice(Gathered all);
-  // Writes the segment's first `front` bytes, the repair, and all that follows the damage.
-  host::Task<Result<void>> WriteSpliced(SegmentPointer segment, uint64_t front, Damage damage,
-                                        Replacement fresh);
+  host::Task<Result<void>> WriteGathered(Bytes batches);
+  host::Task<Result<void>> Splice();
+  // Adds the segment's front, and all that follows the damage.
+  host::Task<Result<void>> WriteSpliced(SegmentPointer segment);
+  host::Task<void> DropGathered();
 
   LogState& log_;
   SegmentFiles& files_;
@@ -63,6 +69,8 @@ class Mender {
   DamageSearch& search_;
   Replacer& replacer_;
   std::optional<Gathered> gathered_;
+  // A caller that has timed out may begin again while the new file is still being written.
+  bool is_writing_ = false;
 };
 
 }  // namespace weir::log

@@ -67,7 +67,8 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   if (!segment) co_return std::unexpected(segment.error());
   const size_t count = bases.size();
   auto done = co_await TakePlaceAndReindex(std::move(bases), *segment, fresh, std::move(aborts));
-  if (done && !fresh.mended.empty()) done = co_await recovery_point_.DropIncompleteSnapshots();
+  const bool is_repair = !fresh.mended_epochs.empty();
+  if (done && is_repair) done = co_await recovery_point_.DropIncompleteSnapshots();
   if (!done) co_return done;
   log_.damages.Replaced(base, end, fresh.damages);
   (*segment)->file.is_swap = false;
@@ -79,8 +80,8 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   log_.recent.DropBelow(end);
   files_.Forget();
   files_.CountClosed(*segment);
-  if (fresh.mended.empty()) co_return Result<void>();
-  co_return co_await TakeEpochsOf(std::move(fresh.mended));
+  if (!is_repair) co_return Result<void>();
+  co_return co_await TakeEpochs(std::move(fresh.mended_epochs));
 }
 
 host::Task<Result<void>> Replacer::TakePlaceAndReindex(std::vector<Offset> bases,
@@ -190,14 +191,9 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
   co_return std::move(segment);
 }
 
-// The history, in which some of these batches may not be: it was made while they could not be read.
-LeaderEpochs Replacer::WithEpochsOf(const Bytes& batches) const {
-  std::vector<LeaderEpochs::Run> runs;
-  BatchRun run(batches, BatchRun::Check::kHeaders);
-  while (auto batch = *run.Next()) {
-    runs.push_back(
-        {batch->header.leader_epoch, std::max(batch->header.base_offset, log_.ends.start)});
-  }
+// The history, which may lack some of these runs: it was made while they could not be read.
+LeaderEpochs Replacer::WithEpochs(std::vector<LeaderEpochs::Run> runs) const {
+  for (LeaderEpochs::Run& run : runs) run.start = std::max(run.start, log_.ends.start);
   for (const LeaderEpochs::Run& known : log_.folds.epochs.runs()) runs.push_back(known);
   std::ranges::sort(runs, {}, [](const auto& r) { return std::pair(r.start, r.epoch); });
   LeaderEpochs all;
@@ -208,8 +204,8 @@ LeaderEpochs Replacer::WithEpochsOf(const Bytes& batches) const {
   return all;
 }
 
-host::Task<Result<void>> Replacer::TakeEpochsOf(Bytes batches) {
-  LeaderEpochs epochs = WithEpochsOf(batches);
+host::Task<Result<void>> Replacer::TakeEpochs(std::vector<LeaderEpochs::Run> runs) {
+  LeaderEpochs epochs = WithEpochs(std::move(runs));
   if (epochs == log_.folds.epochs) co_return Result<void>();
   log_.folds.epochs = std::move(epochs);
   co_return co_await recovery_point_.WriteEpochs(log_.folds.epochs);

@@ -19,8 +19,8 @@ struct Replacement {
   std::string path;
   // What is still damaged in it.
   std::vector<Damage> damages = {};
-  // What another replica had of what was lost, if it was made for that.
-  Bytes mended = {};
+  // The leader epochs of what another replica had of what was lost, if it was made for that.
+  std::vector<LeaderEpochs::Run> mended_epochs = {};
   // Since then nothing has come in the place of what it was made of.
   std::optional<uint64_t> layout = std::nullopt;
   // It may have transactional records that this log has never folded.
@@ -35,7 +35,7 @@ class Replacer {
   // As in Log.
   host::Task<Result<void>> Replace(std::vector<Offset> bases, Replacement fresh);
   // The epochs of batches that were lost, and are back.
-  host::Task<Result<void>> TakeEpochsOf(Bytes batches);
+  host::Task<Result<void>> TakeEpochs(std::vector<LeaderEpochs::Run> runs);
 
  private:
   host::Task<Result<void>> Swap(std::vector<Offset> bases, Replacement fresh);
@@ -48,7 +48,7 @@ class Replacer {
   // As TakePlace, with the transaction index.
   host::Task<Result<void>> TakePlaceAndReindex(std::vector<Offset> bases, SegmentPointer segment,
                                                Replacement fresh, std::vector<Offset> aborts);
-  LeaderEpochs WithEpochsOf(const Bytes& batches) const;
+  LeaderEpochs WithEpochs(std::vector<LeaderEpochs::Run> runs) const;
 
   LogState& log_;
   SegmentFiles& files_;
