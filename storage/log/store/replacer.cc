@@ -66,8 +66,10 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   auto segment = co_await ReadFresh(fresh, base, end, &aborts);
   if (!segment) co_return std::unexpected(segment.error());
   const size_t count = bases.size();
-  auto done = co_await TakePlaceAndReindex(std::move(bases), *segment, fresh, std::move(aborts));
   const bool is_repair = !fresh.mended_epochs.empty();
+  // They come first, because a batch whose epoch the history lacks cannot be read.
+  if (is_repair) CO_RETURN_IF_ERROR(co_await TakeEpochs(fresh.mended_epochs));
+  auto done = co_await TakePlaceAndReindex(std::move(bases), *segment, fresh, std::move(aborts));
   if (done && is_repair) done = co_await recovery_point_.DropIncompleteSnapshots();
   if (!done) co_return done;
   log_.damages.Replaced(base, end, fresh.damages);
@@ -80,8 +82,7 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   log_.recent.DropBelow(end);
   files_.Forget();
   files_.CountClosed(*segment);
-  if (!is_repair) co_return Result<void>();
-  co_return co_await TakeEpochs(std::move(fresh.mended_epochs));
+  co_return Result<void>();
 }
 
 host::Task<Result<void>> Replacer::TakePlaceAndReindex(std::vector<Offset> bases,
