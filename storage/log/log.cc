@@ -115,16 +115,17 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
   if (!recovered) {
     co_return std::unexpected(recovered.error().While("opening the log in " + folder));
   }
+  TailIndex tail_index = std::move(recovered->tail_index);
   auto store = Store::Make(host, std::move(folder), options, events, std::move(*recovered));
   store->Share(in.recent);
   store->ShareTurns(in.recoveries);
   if (in.index_budget) store->ShareIndexBudget(in.index_budget);
-  if (in.journal != nullptr) {
-    auto joined = co_await store->Join(in);
-    if (!joined) {
-      store->Abandon();
-      co_return std::unexpected(joined.error().While("opening the log in " + store->folder()));
-    }
+  Result<void> done;
+  if (in.journal != nullptr) done = co_await store->Join(in, std::move(tail_index));
+  if (done) done = co_await store->AddPlaceholders();
+  if (!done) {
+    store->Abandon();
+    co_return std::unexpected(done.error().While("opening the log in " + store->folder()));
   }
   std::unique_ptr<Log> log = std::make_unique<FileLog>(std::move(store));
   co_return std::move(log);

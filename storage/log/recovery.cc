@@ -99,7 +99,6 @@ class Recovery {
   // Passes over what is damaged, for as long as whole batches follow upon it.
   host::Task<Result<ScanEnd>> PassRot(FilePointer records, uint64_t size, SegmentPointer segment,
                                       ScanEnd end, bool is_last);
-  void TakeEpochsWithin(const Damage& damage);
   // Why the batch cannot come next above the recovery point; empty where it can.
   std::string WhyNotNext(const BatchHeader& header, const Segment& segment) const;
   void Take(const BatchHeader& header, std::string_view batch, Segment& segment);
@@ -126,8 +125,6 @@ class Recovery {
   std::shared_ptr<const void> turn_;
   Folder folder_;
   Recovered found_;
-  // It knows nothing until the last segment is scanned, which is the only one that it describes.
-  TailIndex tail_index_{OffsetGaps(Offset::Max()), {}};
   // What is to be folded again from the records below the recovery point: epochs all, producers
   // from their snapshot on.
   bool refolds_epochs_ = false;
@@ -441,7 +438,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
   if (is_last) {
     auto index = co_await TailIndexFile(disk_, folder_.path).Recover();
     if (!index) co_return std::unexpected(index.error());
-    tail_index_ = std::move(*index).value_or(tail_index_);
+    found_.tail_index = std::move(*index).value_or(found_.tail_index);
   }
   const size_t known_damages = found_.damages.size();
   auto end = co_await ScanGrown(*records, *size, segment);
@@ -507,7 +504,8 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
   SegmentFold& fold = segment->file.fold;
   while (!end.fault.empty()) {
     if (is_last && Restores(journaled_, found_.end, size - end.position)) break;
-    auto behind = co_await BehindRot(records, path, end.position, size, found_.end, &tail_index_);
+    auto behind =
+        co_await BehindRot(records, path, end.position, size, found_.end, &found_.tail_index);
     if (!behind) co_return std::unexpected(behind.error());
     if (!*behind) break;
     Damage damage = DamageAt(path, end.position, found_.end, (*behind)->offset, end.fault);
@@ -515,7 +513,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     const SegmentFold fold_before = fold;
     const Offset end_before = found_.end;
     LeaderEpochs epochs_before = found_.epochs;
-    TakeEpochsWithin(damage);
+    found_.tail_index.CopyEpochs(damage.from, damage.to, found_.epochs);
     AssumeTimestamp(fold, damage.to, now_);
     fold.bytes = (*behind)->position;
     fold.end = found_.end = (*behind)->offset;
@@ -537,15 +535,6 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
   co_return end;
 }
 
-// A leader tells its followers where each epoch ends, also before its own log is repaired.
-void Recovery::TakeEpochsWithin(const Damage& damage) {
-  for (const auto& [epoch, start] : tail_index_.epochs.runs()) {
-    if (start < damage.from || start >= damage.to || epoch < EpochBefore(start)) continue;
-    found_.epochs.TruncateTo(start);
-    found_.epochs.Assign(epoch, start);
-  }
-}
-
 std::string Recovery::WhyNotNext(const BatchHeader& header, const Segment& segment) const {
   if (header.base_offset < found_.end || (header.base_offset > found_.end && !may_have_gaps())) {
     return "a batch begins at offset " + Number(header.base_offset.value()) + ", and the next is " +
@@ -562,7 +551,7 @@ std::string Recovery::WhyNotNext(const BatchHeader& header, const Segment& segme
   if (Contradicts(journaled_, found_.end, header)) {
     return "a batch has another offset or leader epoch than in the journal";
   }
-  if (tail_index_.Contradicts(found_.end, header)) {
+  if (found_.tail_index.Contradicts(found_.end, header)) {
     return "a batch has another offset or leader epoch than in the tail index";
   }
   return "";

@@ -28,6 +28,8 @@ struct Recovered {
   std::vector<SegmentPointer> segments;
   LeaderEpochs epochs;
   OffsetGaps gaps;
+  // It knows nothing until the last segment is scanned, which is the only one that it describes.
+  TailIndex tail_index{OffsetGaps(Offset::Max()), {}};
   ProducerSnapshot writers;
   TransactionIndexes transaction_indexes;
   std::vector<Damage> damages;

@@ -52,6 +52,14 @@ bool TailIndex::Contradicts(Offset end, const records::BatchHeader& header) cons
          epoch.value_or(header.leader_epoch) != header.leader_epoch;
 }
 
+void TailIndex::CopyEpochs(Offset from, Offset to, LeaderEpochs& history) const {
+  for (const auto& [epoch, start] : epochs.runs()) {
+    if (start < from || start >= to || epoch < history.EpochAt(start - int64_t{1})) continue;
+    history.TruncateTo(start);
+    history.Assign(epoch, start);
+  }
+}
+
 std::string TailIndex::Encode() const {
   std::string body;
   codec::Writer fields(&body);

@@ -58,6 +58,10 @@ struct TailIndex {
   // Whether this cannot be the header of the batch whose predecessor ends at `end`.
   bool Contradicts(Offset end, const records::BatchHeader& header) const;
 
+  // Adds the epochs that begin in the corrupt range [from, to), at which `history` ends. A leader
+  // tells its followers where each epoch ends, also before its own log is repaired.
+  void CopyEpochs(Offset from, Offset to, LeaderEpochs& history) const;
+
   std::string Encode() const;
   // Ignores what follows the index, because the file is overwritten in place.
   static std::optional<TailIndex> Decode(std::string_view bytes);

@@ -94,7 +94,7 @@ void Healer::Diagnosed(Result<std::optional<log::Damage>> damage) {
   }
   if (partition->shared_log().IsUploaded(**damage)) return Discard(*partition, **damage);
   if ((*damage)->bytes == 0) {
-    return Later((*damage)->file + " has lost more than can be put back in its place");
+    return Later((*damage)->file + " has no place for what it lost until the log is opened again");
   }
   Ask(*partition, **damage);
 }

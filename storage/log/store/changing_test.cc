@@ -189,7 +189,7 @@ TEST_F(Changing, WhatTheJournalHasComesBackBehindTheFiles) {
   open();
 
   Appender appender(*log, ground->files, ground->syncer, ground->point, 0);
-  JournalReplay replay(*log, ground->syncer, ground->point, appender);
+  JournalReplay replay(*log, ground->syncer, ground->point, appender, {OffsetGaps(), {}});
   Await(replay.Run({journal.get(), id}));
   EXPECT_EQ(log->ends.end, Offset(10));
   EXPECT_EQ(*File(RecordsName(Offset(6))), RecordsFrom(6, 4));

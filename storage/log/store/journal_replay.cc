@@ -59,7 +59,7 @@ host::Task<Result<void>> JournalReplay::PutBackExtent(journal::Extent extent,
   constexpr size_t kWrittenAtOnce = 256;
   if (extent.end <= log_.ends.end) co_return Result<void>();
   if (extent.base > log_.ends.end) {
-    if (auto skipped = co_await SkipTo(extent.base); !skipped) co_return skipped;
+    CO_RETURN_IF_ERROR(co_await SkipTo(extent.base, extent.epoch));
   }
   auto bytes = co_await journaled.Read(extent);
   if (!bytes) co_return std::unexpected(bytes.error().While("reading the journal"));
@@ -100,7 +100,7 @@ std::string JournalReplay::PutBackBatch(const BatchHeader& header, Bytes batch, 
 }
 
 // What lies between was synced, and is not there any more.
-host::Task<Result<void>> JournalReplay::SkipTo(Offset next) {
+host::Task<Result<void>> JournalReplay::SkipTo(Offset next, LeaderEpoch next_epoch) {
   if (auto wrote = co_await appender_.WritePending(); !wrote) co_return wrote;
   const Segments& segments = log_.segments;
   const Offset lost = log_.ends.end;
@@ -116,6 +116,12 @@ host::Task<Result<void>> JournalReplay::SkipTo(Offset next) {
   log_.ends.EndAt(next);
   appender_.PlanFromFiles();
   if (auto made = co_await recovery_point_.EnsureFolder(); !made) co_return made;
+  LeaderEpochs epochs = log_.folds.epochs;
+  tail_index_.CopyEpochs(lost, next, epochs);
+  if (epochs != log_.folds.epochs && epochs.latest() <= next_epoch) {
+    log_.folds.epochs = epochs;
+    CO_RETURN_IF_ERROR(co_await recovery_point_.WriteEpochs(std::move(epochs)));
+  }
   co_return co_await recovery_point_.Write(recovery_point_.CheckpointOf(next),
                                            RecoveryPoint::Names::kSynced);
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <string>
+#include <utility>
 
 #include "storage/log/store/appender.h"
 #include "storage/log/store/log_state.h"
@@ -15,8 +16,14 @@ namespace weir::log {
 
 class JournalReplay {
  public:
-  JournalReplay(LogState& log, Syncer& syncer, RecoveryPoint& recovery_point, Appender& appender)
-      : log_(log), syncer_(syncer), recovery_point_(recovery_point), appender_(appender) {}
+  // `tail_index` is the one that recovery has found.
+  JournalReplay(LogState& log, Syncer& syncer, RecoveryPoint& recovery_point, Appender& appender,
+                TailIndex tail_index)
+      : log_(log),
+        syncer_(syncer),
+        recovery_point_(recovery_point),
+        appender_(appender),
+        tail_index_(std::move(tail_index)) {}
 
   // Once. Afterwards the journal is told what is appended, where the log is one of `flush`.
   host::Task<Result<void>> Run(InDirectory journal);
@@ -25,12 +32,13 @@ class JournalReplay {
   host::Task<Result<void>> PutBack(Journaled& journaled);
   host::Task<Result<void>> PutBackExtent(journal::Extent extent, Journaled& journaled);
   std::string PutBackBatch(const records::BatchHeader& header, Bytes batch, WallTime now);
-  host::Task<Result<void>> SkipTo(Offset next);
+  host::Task<Result<void>> SkipTo(Offset next, LeaderEpoch next_epoch);
 
   LogState& log_;
   Syncer& syncer_;
   RecoveryPoint& recovery_point_;
   Appender& appender_;
+  const TailIndex tail_index_;
 };
 
 }  // namespace weir::log

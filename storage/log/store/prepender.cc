@@ -209,7 +209,7 @@ host::Task<Result<void>> Prepender::Install(Front& front) {
   if (done) done = co_await SwapFiles(front);
   if (!done) co_return done;
   if (front.replaced) log_.segments.DropFront(1);
-  if (front.segment) log_.segments.AddFront(front.segment);
+  if (front.segment) log_.segments.AddClosed(front.segment);
   parts_.files.Forget();
   if (front.segment) parts_.files.CountClosed(front.segment);
   // Batches from before the deletion may still be in memory, and differ from the prefix.

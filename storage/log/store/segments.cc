@@ -90,9 +90,11 @@ void Segments::DropFront(size_t count) {
   ++seen_.layout;
 }
 
-void Segments::AddFront(SegmentPointer closed) {
-  if (!all_.empty()) CHECK_LE(closed->end(), all_.front()->base());
-  all_.insert(all_.begin(), std::move(closed));
+void Segments::AddClosed(SegmentPointer closed) {
+  const auto next = std::ranges::lower_bound(all_, closed->base(), {}, &Segment::base);
+  CHECK(next == all_.end() ? !has_active_ : closed->end() <= (*next)->base());
+  CHECK(next == all_.begin() || (*std::prev(next))->end() <= closed->base());
+  all_.insert(next, std::move(closed));
   ++seen_.layout;
 }
 

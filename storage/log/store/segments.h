@@ -59,8 +59,8 @@ class Segments {
   void CloseActive() { has_active_ = false; }
   // The oldest so many are gone.
   void DropFront(size_t count);
-  // `closed` is the oldest from now on.
-  void AddFront(SegmentPointer closed);
+  // It overlaps no other segment, and does not follow the active one.
+  void AddClosed(SegmentPointer closed);
   void DropLast() { all_.pop_back(); }
   // `part` is left of the last one, and is appended to.
   void LastWasCut(SegmentPointer part);

@@ -11,6 +11,7 @@
 #include "storage/log/admission.h"
 #include "storage/log/store/aborted_search.h"
 #include "storage/log/store/journal_replay.h"
+#include "storage/log/store/placeholders.h"
 
 namespace weir::log {
 
@@ -48,9 +49,13 @@ Store::Store(host::Host host, std::string folder, LogOptions options, LogEvents*
   };
 }
 
-host::Task<Result<void>> Store::Join(InDirectory journal) {
-  JournalReplay replay(log_, syncer_, recovery_point_, appender_);
+host::Task<Result<void>> Store::Join(InDirectory journal, TailIndex tail_index) {
+  JournalReplay replay(log_, syncer_, recovery_point_, appender_, std::move(tail_index));
   co_return co_await replay.Run(journal);
+}
+
+host::Task<Result<void>> Store::AddPlaceholders() {
+  return log::AddPlaceholders(&log_, &recovery_point_, &appender_);
 }
 
 Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin,

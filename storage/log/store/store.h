@@ -44,7 +44,9 @@ class Store {
 
   // Once, before anything is appended: puts what the journal has back into the files, and tells it
   // from now on what is appended.
-  host::Task<Result<void>> Join(InDirectory journal);
+  host::Task<Result<void>> Join(InDirectory journal, TailIndex tail_index);
+  // Once, after that: see placeholders.h.
+  host::Task<Result<void>> AddPlaceholders();
 
   // Once, before anything else: what is appended stays in that room for a while.
   void Share(RecentRoom* recent) { log_.recent.Enter(recent); }
