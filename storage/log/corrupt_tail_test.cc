@@ -3,7 +3,9 @@
 // index does either. Corruption there must not cost the intact batches behind it.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "storage/log/folder.h"
@@ -53,11 +55,10 @@ class CrashedLog : public LogFixture {
     EXPECT_EQ(log->epochs(), epochs_);
     EXPECT_EQ(Values().size(), size_t{kEnd});
   }
-
- private:
   std::string& File() { return *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0))); }
   size_t BatchBytes() const { return intact_.size() / kBatches; }
 
+ private:
   std::string intact_;
   LeaderEpochs epochs_;
 };
@@ -80,6 +81,55 @@ TEST(CorruptTail, KeepsTheBatchesBehindACorruptHeader) {
         if (HasFailure()) return;
       }
     }
+  }
+}
+
+TEST(CorruptTail, KeepsACorruptLastBatchForItsRepair) {
+  constexpr size_t kLast = CrashedLog::kBatches - 1;
+  // The low half of the length, the checksum, the timestamps and producer, and the records.
+  const std::vector<std::pair<size_t, size_t>> ranges = {
+      {10, 11}, {17, 21}, {27, 57}, {records::kHeaderBytes, CrashedLog(false).BatchBytes()}};
+  for (const bool compacted : {false, true}) {
+    for (const auto& [from, to] : ranges) {
+      for (size_t byte = from; byte < to && !HasFailure(); ++byte) {
+        SCOPED_TRACE(testing::Message() << compacted << ": byte " << byte);
+        CrashedLog t(compacted);
+        t.Flip(kLast, (8 * byte) + (byte % 8));
+        t.Open();
+        ASSERT_EQ(t.log->end(), Offset(CrashedLog::kEnd));
+        EXPECT_FALSE(t.Read(CrashedLog::kEnd - 1, CrashedLog::kEnd));
+        t.Repair();
+        t.ExpectIntact();
+      }
+    }
+  }
+}
+
+TEST(CorruptTail, KeepsCorruptBatchesBeforeATornOne) {
+  CrashedLog t(/*compacted=*/false);
+  for (const size_t batch : {4U, 5U}) t.Flip(batch, 8 * records::kHeaderBytes);
+  t.File().pop_back();
+  t.Open();
+  EXPECT_EQ(t.log->end(), Offset(CrashedLog::kEnd - 2));
+  t.Repair();
+  t.Repair();
+  EXPECT_EQ(t.Values().size(), size_t{CrashedLog::kEnd - 2});
+}
+
+TEST(CorruptTail, ALastBatchThatLacksASectorIsATornTail) {
+  constexpr size_t kSectorBytes = 512;
+  for (size_t sector = 0; sector < 4; ++sector) {
+    LogFixture t;
+    t.Open();
+    ASSERT_TRUE(t.Append(BatchOf(std::string(3 * kSectorBytes, 'a'))));
+    t.world.RunAll();
+    t.Crash();
+    std::string& file = *t.world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
+    const size_t lost = std::min(kSectorBytes, file.size() - (sector * kSectorBytes));
+    file.replace(sector * kSectorBytes, lost, lost, '\0');
+    t.Open();
+    EXPECT_EQ(t.log->end(), Offset(0)) << sector;
+    EXPECT_TRUE(t.log->damages().empty()) << sector;
   }
 }
 

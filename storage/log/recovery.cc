@@ -96,7 +96,7 @@ class Recovery {
   host::Task<Result<ScanEnd>> ScanGrown(FilePointer records, uint64_t size, SegmentPointer segment);
   // From where the segment is known to end.
   host::Task<Result<ScanEnd>> ScanOn(FilePointer records, uint64_t size, SegmentPointer segment);
-  // Passes over what is damaged, for as long as whole batches follow upon it.
+  // Passes over what is damaged, for as long as it can be told from a torn tail.
   host::Task<Result<ScanEnd>> PassRot(FilePointer records, uint64_t size, SegmentPointer segment,
                                       ScanEnd end, bool is_last);
   // Why the batch cannot come next above the recovery point; empty where it can.
@@ -507,7 +507,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     auto behind =
         co_await BehindRot(records, path, end.position, size, found_.end, &found_.tail_index);
     if (!behind) co_return std::unexpected(behind.error());
-    if (!*behind) break;
+    if (!*behind || (!(*behind)->is_followed && Restores(journaled_, found_.end, 1))) break;
     Damage damage = DamageAt(path, end.position, found_.end, (*behind)->offset, end.fault);
     damage.bytes = (*behind)->position - end.position;
     const SegmentFold fold_before = fold;
@@ -520,7 +520,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     Skip(end_before, damage.to);
     auto scanned = co_await ScanOn(records, size, segment);
     if (!scanned) co_return scanned;
-    if (scanned->position == (*behind)->position) {
+    if ((*behind)->is_followed && scanned->position == (*behind)->position) {
       // It is whole, and no batch of this log.
       fold = fold_before;
       found_.end = end_before;

@@ -144,16 +144,47 @@ std::optional<WholeBatch> Behind(std::string_view bytes, uint64_t position, Offs
   return std::nullopt;
 }
 
+// Whether the batch of `size` bytes at the front of `bytes` may have lost its end.
+bool LacksLastSector(std::string_view bytes, size_t size, uint64_t position) {
+  const size_t in_sector = std::min<size_t>(size, ((position + size - 1) % kUnwrittenBytes) + 1);
+  if (bytes.substr(size - in_sector, in_sector).find_first_not_of('\0') == bytes.npos) return true;
+  // The zeros may begin within that sector, if they go on behind the batch.
+  return size < bytes.size() && bytes[size - 1] == '\0' &&
+         LacksFirstSector(bytes.substr(size), position + size);
+}
+
+// The end of the batch at the front of `bytes`, if it fails its checksum although all of it has
+// reached the disk. The index must confirm its header, because no intact batch behind it does.
+std::optional<WholeBatch> EndOfUnfollowed(std::string_view bytes, uint64_t position, Offset least,
+                                          const TailIndex& index) {
+  const auto header = records::ParseHeader(bytes.substr(0, kHeaderBytes));
+  if (!header || !records::CheckCounts(*header) || records::ParseBatch(bytes) ||
+      index.gaps.BaseAfter(least) != header->base_offset ||
+      index.epochs.EpochAt(header->last_offset()) != header->leader_epoch) {
+    return std::nullopt;
+  }
+  size_t left = kReadMost;
+  if (HasChecksum(bytes, *header, left)) return WholeBatch{bytes.size(), header->end_offset()};
+  const size_t size = header->size();
+  if (size > bytes.size() || HasUnwritten(bytes.substr(0, size)) ||
+      LacksLastSector(bytes, size, position)) {
+    return std::nullopt;
+  }
+  return WholeBatch{size, header->end_offset()};
+}
+
 }  // namespace
 
-host::Task<Result<std::optional<WholeBatch>>> BehindRot(FilePointer file, std::string path,
-                                                        uint64_t position, uint64_t size,
-                                                        Offset least, const TailIndex* index) {
+host::Task<Result<std::optional<RotEnd>>> BehindRot(FilePointer file, std::string path,
+                                                    uint64_t position, uint64_t size, Offset least,
+                                                    const TailIndex* index) {
   auto read = co_await ReadFile(file, position, std::min(kReach, size - position));
   if (!read) co_return std::unexpected(read.error().While("reading " + path));
   std::optional<WholeBatch> behind = Behind(read->view(), position, least, *index);
-  if (behind) behind->position += position;
-  co_return behind;
+  const bool is_followed = behind.has_value();
+  if (!behind) behind = EndOfUnfollowed(read->view(), position, least, *index);
+  if (!behind) co_return std::nullopt;
+  co_return RotEnd{{position + behind->position, behind->offset}, is_followed};
 }
 
 }  // namespace weir::log

@@ -109,7 +109,7 @@ TEST(TailIndex, VerifiesTheOffsetBehindACorruptBatch) {
   t.Receive({{0, 2}, {1, 2}, {2, 2}});
   t.world.Find(PathOf(RecordsName(Offset(0))))->at((2 * size) - 2) ^= 1;
   t.Corrupt(2, {18, 2});
-  EXPECT_EQ(t.log->end(), Offset(1));
+  EXPECT_EQ(t.log->end(), Offset(2));
 }
 
 TEST(TailIndex, FollowsATruncation) {
