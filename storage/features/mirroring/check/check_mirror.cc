@@ -33,7 +33,7 @@ using kafka::client::Client;
 constexpr Duration kCheckTimeMax = std::chrono::seconds(120);
 constexpr int32_t kNodesPerPage = 1000;
 
-host::Task<Answer<std::vector<std::string>>> ReadScramUsers(Client client) {
+host::Task<Answer<std::vector<ScramUser>>> ReadScramUsers(Client client) {
   const auto connection = co_await client.Any();
   if (!connection) co_return std::unexpected(connection.error());
   const kafka::DescribeUserScramCredentialsRequest all{.users = std::nullopt};
@@ -41,8 +41,13 @@ host::Task<Answer<std::vector<std::string>>> ReadScramUsers(Client client) {
   if (!response) co_return std::unexpected(response.error());
   if (const ErrorCode code{response->message.error_code}; code != ErrorCode::kNone)
     co_return std::unexpected(SourceRefusal(code, "DescribeUserScramCredentials"));
-  std::vector<std::string> users;
-  for (const auto& result : response->message.results) users.emplace_back(result.user);
+  std::vector<ScramUser> users;
+  for (const auto& result : response->message.results) {
+    ScramUser& user = users.emplace_back(std::string(result.user));
+    for (const auto& credential : result.credential_infos) {
+      user.mechanisms.push_back(static_cast<security::ScramMechanism>(credential.mechanism));
+    }
+  }
   co_return users;
 }
 

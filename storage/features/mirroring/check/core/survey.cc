@@ -355,13 +355,24 @@ class Assessment {
                                 survey_.scram_users.error().message,
                             "create those here whose clients move"});
     }
-    for (const std::string& user : *survey_.scram_users) {
-      if (image_.security.users.Contains(user)) continue;
-      findings_.Add(
+    for (const ScramUser& user : *survey_.scram_users) AssessUser(user);
+  }
+
+  void AssessUser(const ScramUser& user) {
+    constexpr size_t kShownMax = 1000;
+    const security::User* here = image_.security.users.Find(user.name);
+    if (here == nullptr) {
+      return findings_.Add(
           {kAdvice, "users", "passwords cannot be copied, and these SCRAM users are missing here",
            "create them with weir user create"},
-          user, /*shown_max=*/1000);
+          user.name, kShownMax);
     }
+    const auto is_here = [here](auto mechanism) { return here->credentials.contains(mechanism); };
+    if (std::ranges::all_of(user.mechanisms, is_here)) return;
+    findings_.Add(
+        {kAdvice, "users", "these users lack a SCRAM mechanism here that they have at the source",
+         "add it with weir user set-password, without --keep-previous"},
+        user.name, kShownMax);
   }
 
   void AssessQuotas() {

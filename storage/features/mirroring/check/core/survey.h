@@ -39,6 +39,11 @@ struct TopicSurvey {
   std::optional<Answer<TopicSample>> sample = {};
 };
 
+struct ScramUser {
+  std::string name;
+  std::vector<security::ScramMechanism> mechanisms = {};
+};
+
 struct SourceSurvey {
   std::string cluster_id;
   int32_t broker_count = 0;
@@ -53,7 +58,7 @@ struct SourceSurvey {
   std::optional<Refusal> groups_error = {};
   // It is not read if the mirror would not copy it.
   Answer<SourceAcls> acls = {};
-  Answer<std::vector<std::string>> scram_users = {};
+  Answer<std::vector<ScramUser>> scram_users = {};
   Answer<SourceQuotas> quotas = {};
   std::optional<Refusal> registry_error = {};
   // In this cluster.

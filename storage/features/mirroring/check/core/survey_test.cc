@@ -101,8 +101,8 @@ TEST_F(Survey, NamesWhatDoesNotCarryOver) {
   spec_.add_topics("a*");
   spec_.add_topics("typo");
   survey_.acls = SourceAcls{.other_count = 2, .refused = {"a bad host"}};
-  survey_.scram_users =
-      std::vector<std::string>{"alice", "bob\xff", "josé", "山田", "e\x1b", "f\u009b\u2028", "g"};
+  survey_.scram_users = std::vector<ScramUser>{{"alice"}, {"bob\xff"},       {"josé"}, {"山田"},
+                                               {"e\x1b"}, {"f\u009b\u2028"}, {"g"}};
   image_.security.users.Set("alice", {});
   survey_.quotas = UnlistedQuotas("it is denied");
   survey_.has_schemas_topic = true;
@@ -118,6 +118,15 @@ TEST_F(Survey, NamesWhatDoesNotCarryOver) {
   ExpectFinding("quotas", "it is denied");
   ExpectFinding("schemas", "--source-registry");
   EXPECT_FALSE(Report().findings(0).is_blocking());
+}
+
+TEST_F(Survey, NamesTheUsersThatLackAMechanismOfTheSource) {
+  using enum security::ScramMechanism;
+  survey_.scram_users = std::vector<ScramUser>{{"alice", {kSha256}}, {"bob", {kSha256, kSha512}}};
+  for (const char* name : {"alice", "bob"}) {
+    image_.security.users.Set(name, {.credentials = {{kSha256, {}}}, .created_at = {}});
+  }
+  ExpectFinding("users", "at the source: bob / ");
 }
 
 TEST_F(Survey, ChecksThisClustersSpaceAndNodes) {
