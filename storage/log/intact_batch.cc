@@ -7,27 +7,64 @@
 
 namespace weir::log {
 
+namespace {
+
+// Where a batch may begin, and at which offset the batch before that place says that it ends.
+struct Candidate {
+  uint64_t position = 0;
+  std::optional<Offset> expected = {};
+};
+
+// `following` is the offset at which the next batch begins or the segment ends, if that is known.
+bool IsInPlace(const records::BatchHeader& header, const Candidate& at, const Indexes& indexes,
+               std::optional<Offset> following, bool may_have_gaps) {
+  if (const auto last = indexes.offsets.LastOf(at.position)) return *last == header.last_offset();
+  if (at.expected == header.base_offset || following == header.end_offset()) return true;
+  return may_have_gaps && following > header.end_offset();
+}
+
+// The batch behind the one at `position` by its length, or an earlier one that the index has.
+std::optional<Candidate> After(uint64_t position, std::string_view header, const Indexes& indexes) {
+  const std::optional<uint64_t> indexed = indexes.offsets.PositionAfter(position);
+  if (header.size() >= records::kHeaderBytes) {
+    codec::Reader length(header.substr(sizeof(Offset)));
+    Candidate behind{position + records::kLengthCountsFrom + length.Fixed<uint32_t>()};
+    if (const auto parsed = records::ParseHeader(header)) behind.expected = parsed->end_offset();
+    if (!indexed || behind.position < *indexed) return behind;
+  }
+  return indexed ? std::optional(Candidate{*indexed}) : std::nullopt;
+}
+
+}  // namespace
+
 host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
                                                std::shared_ptr<const Indexes> indexes,
                                                uint64_t position, WholeBatch end,
-                                               MayFollow may_follow) {
-  std::optional<uint64_t> next = indexes->offsets.PositionAfter(position);
+                                               bool may_have_gaps, MayFollow may_follow) {
   auto bytes = co_await ReadFile(file, position, records::kHeaderBytes);
   if (!bytes) co_return std::unexpected(bytes.error());
-  if (bytes->size() == records::kHeaderBytes) {
-    codec::Reader length(bytes->view().substr(sizeof(Offset)));
-    const uint64_t behind = position + records::kLengthCountsFrom + length.Fixed<uint32_t>();
-    if (!next || behind < *next) next = behind;
-  }
-  for (; next; next = indexes->offsets.PositionAfter(*next)) {
-    bytes = co_await ReadFile(file, *next, records::kHeaderBytes);
+  while (const std::optional<Candidate> next = After(position, bytes->view(), *indexes)) {
+    position = next->position;
+    bytes = co_await ReadFile(file, position, records::kHeaderBytes);
     if (!bytes) co_return std::unexpected(bytes.error());
     const auto header = records::ParseHeader(bytes->view());
-    if (!header || *next + header->size() > end.position) continue;
-    bytes = co_await ReadFile(file, *next, header->size());
+    const bool fits = header && position + header->size() <= end.position;
+    if (fits) bytes = co_await ReadFile(file, position, header->size() + records::kHeaderBytes);
     if (!bytes) co_return std::unexpected(bytes.error());
-    if (records::ParseBatch(bytes->view()) && may_follow(*header, *next)) {
-      co_return WholeBatch{*next, header->base_offset};
+    if (!fits || !records::ParseBatch(bytes->view())) {
+      // This may be no batch at all, so its length leads nowhere.
+      *bytes = Bytes();
+      continue;
+    }
+    std::optional<Offset> following;
+    if (position + header->size() == end.position) {
+      following = end.offset;
+    } else if (const auto after = records::ParseHeader(bytes->view().substr(header->size()))) {
+      following = after->base_offset;
+    }
+    if (IsInPlace(*header, *next, *indexes, following, may_have_gaps) &&
+        may_follow(*header, position)) {
+      co_return WholeBatch{position, header->base_offset};
     }
   }
   co_return end;
@@ -58,7 +95,8 @@ host::Task<Result<void>> ScanIntact(FilePointer file, std::string path, Offset b
     if (end->fault.empty()) break;
     auto indexes = co_await scan.load_indexes();
     if (!indexes) co_return std::unexpected(indexes.error());
-    auto intact = co_await NextIntactBatch(file, *indexes, end->position, scan.end, may_follow);
+    auto intact = co_await NextIntactBatch(file, *indexes, end->position, scan.end,
+                                           scan.may_have_gaps, may_follow);
     if (!intact) co_return std::unexpected(intact.error());
     scan.skipped(DamageAt(path, end->position, last.end, intact->offset, end->fault));
     position = intact->position;

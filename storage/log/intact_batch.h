@@ -24,11 +24,12 @@ struct WholeBatch {
 using MayFollow = std::function<bool(const records::BatchHeader&, uint64_t position)>;
 
 // Tries the length of the corrupt batch at `position`, and then the index. Returns `end` if neither
-// leads to an intact batch.
+// leads to an intact batch. The index or a neighbour must confirm that batch's offset, unless the
+// log `may_have_gaps` and nothing contradicts it.
 host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
                                                std::shared_ptr<const Indexes> indexes,
                                                uint64_t position, WholeBatch end,
-                                               MayFollow may_follow);
+                                               bool may_have_gaps, MayFollow may_follow);
 
 struct IntactScan {
   // Where the scan begins and ends. The first batch has at least the offset of `from`.
@@ -36,6 +37,7 @@ struct IntactScan {
   WholeBatch end;
   // If it is set, no leader epoch may be lower than this one, or than that of an earlier batch.
   std::optional<LeaderEpoch> epoch;
+  bool may_have_gaps = true;
   // Only a corrupt batch needs the segment's indexes.
   std::function<host::Task<Result<std::shared_ptr<const Indexes>>>()> load_indexes;
   TakenBatch taken;

@@ -357,6 +357,7 @@ host::Task<Result<void>> Recovery::Refold(SegmentPointer segment) {
   auto records = co_await OpenFile(disk_, path, host::OpenMode::kRead);
   if (!records) co_return std::unexpected(records.error());
   IntactScan scan{.from = {0, fold.base}, .end = {fold.bytes, fold.end}};
+  scan.may_have_gaps = may_have_gaps();
   if (refolds_epochs_) scan.epoch = found_.epochs.latest().value_or(LeaderEpoch(INT32_MIN));
   // The indexes are loaded into a copy, so that the log does not open with them in memory.
   scan.load_indexes = [this, copy = std::make_shared<Segment>(*segment)] {

@@ -279,6 +279,7 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
     if (!first) co_return std::unexpected(first.error());
     const Segment& last = i == segment ? *kept.segment : *at;
     IntactScan scan{.from = *first, .end = {last.bytes(), last.end()}};
+    scan.may_have_gaps = recovery_point_.has_gaps_marker();
     scan.load_indexes = [indexes] { return Loaded(indexes); };
     scan.taken = [&](const BatchHeader& header, std::string_view batch) {
       if (header.base_offset >= from) writers.Apply(header, batch);

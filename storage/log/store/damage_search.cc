@@ -203,8 +203,8 @@ host::Task<Result<std::vector<Damage>>> DamageSearch::FindIn(SegmentPointer segm
       const BatchOrder there(*segment, *looked.indexes, at, least, log_.folds.epochs);
       return header.base_offset > least && there.Judge(header, nullptr).empty();
     };
-    auto next =
-        co_await NextIntactBatch(*file, looked.indexes, scanned->position, looked.end, may_follow);
+    auto next = co_await NextIntactBatch(*file, looked.indexes, scanned->position, looked.end,
+                                         recovery_point_.has_gaps_marker(), may_follow);
     if (!next) co_return std::unexpected(next.error());
     found.push_back({.file = path,
                      .position = scanned->position,
