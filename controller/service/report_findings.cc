@@ -150,7 +150,8 @@ void FindDamagedReplicas(const HealthFacts& facts, Findings& findings) {
               << damaged.start_offset() << " to before " << damaged.end_offset()
               << ", because its copy is corrupt. It repairs that from an intact replica, so start "
                  "any node that may have one. If none has, weir records delete gives up these "
-                 "records and all earlier ones, provided that cleanup.policy includes delete";
+                 "records and all earlier ones, provided that cleanup.policy includes delete. If "
+                 "they are not committed, stop the node and run weir partition elect --unclean";
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "damaged_replica", ResourceName(*partition),
                  message);
     }

@@ -6,6 +6,7 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/log/admission.h"
+#include "storage/partition/corrupt_end.h"
 #include "storage/partition/words.h"
 
 namespace weir::partition {
@@ -60,6 +61,7 @@ Answer<AppendOutcome> Appends::AppendNow(Bytes batch, log::Origin origin,
                   "the topic is a read-only mirror of another cluster's: write to that cluster, "
                   "or run weir mirror promote");
   }
+  RETURN_IF_ERROR(CheckEndIsIntact(replica_));
   Answer<log::Appended> appended = replica_.log->AppendAsLeader(
       std::move(batch), *replica_.leading, origin, replica_.host.clock.WallNow());
   if (!appended) return std::unexpected(std::move(appended.error()));
@@ -87,6 +89,7 @@ Answer<void> Appends::AppendMirrored(Bytes batches, std::shared_ptr<const void> 
   if (!replica_.wanted.is_mirrored || replica_.wanted.truncate_to) {
     return Refuse(ErrorCode::kFencedLeaderEpoch, "the partition takes no copied batches now");
   }
+  RETURN_IF_ERROR(CheckEndIsIntact(replica_));
   Offset begin = replica_.log->end();
   if (auto appended = replica_.log->AppendAsFollower(batches, *replica_.leading); !appended) {
     return appended;

@@ -8,6 +8,7 @@
 
 #include "common/edge/refusal_status.h"
 #include "proto/node/replication.pb.h"
+#include "storage/log/format/names.h"
 #include "storage/partition/cluster_fixture.h"
 #include "storage/partition/healer.h"
 
@@ -139,6 +140,52 @@ TEST_F(Healing, TheLastReplicaRefusesWhatIsDamagedAndServesTheRest) {
   cluster.Start(3);
   ASSERT_TRUE(IsMended(1, seconds(60)));
   EXPECT_TRUE(cluster.Fetched(1, 0));
+}
+
+// Node 1 restarts as the only member of the ISR, and its last batch is corrupt.
+class CorruptEnd : public Healing {
+ protected:
+  void Restart(bool is_replicated) {
+    if (is_replicated) ASSERT_TRUE(cluster.Appended(1, "last", -1));
+    cluster.process(2).Kill();
+    cluster.process(3).Kill();
+    if (!is_replicated) cluster.Append(1, "last", -1);
+    cluster.world().RunFor(milliseconds(500));
+    const auto closed = cluster.node(1).partition.log()->ClosedSegments();
+    const std::string path = "partition/" + log::RecordsName(closed.back().end);
+    for (const int id : {2, 3}) cluster.Fence(id);
+    cluster.Kill(1);
+    auto& disk = cluster.process(1).disk();
+    disk.CorruptByte(path, disk.Contents(path).size() - 2);
+    cluster.Start(1);
+    cluster.world().RunFor(seconds(1));
+    ASSERT_EQ(DamagesOf(1).size(), 1U);
+  }
+  void SetEligible(NodeId node) {
+    cluster.Change([node](PartitionState& state) { state.eligible_leaders = {node}; });
+  }
+};
+
+TEST_F(CorruptEnd, IsTruncatedOnceAnEligibleReplicaLacksIt) {
+  Restart(/*is_replicated=*/false);
+  SetEligible(NodeId(2));
+  EXPECT_EQ(cluster.Appended(1, "early", 1).error().code, ErrorCode::kNotLeaderOrFollower);
+  cluster.Start(3);
+  EXPECT_FALSE(IsMended(1, seconds(60))) << "node 3 may lack committed records";
+  cluster.Start(2);
+  ASSERT_TRUE(IsMended(1, seconds(60)));
+  ASSERT_TRUE(cluster.Settle());
+  EXPECT_EQ(cluster.LogOf(1), whole);
+  ASSERT_TRUE(cluster.Appended(1, "more", -1));
+  for (const int id : {2, 3}) EXPECT_EQ(cluster.LogOf(id), cluster.LogOf(1));
+}
+
+TEST_F(CorruptEnd, IsRepairedIfAFollowerHasIt) {
+  Restart(/*is_replicated=*/true);
+  SetEligible(NodeId(2));
+  cluster.Start(2);
+  ASSERT_TRUE(IsMended(1, seconds(60)));
+  EXPECT_EQ(PartitionCluster::ValuesOf(Bytes::FromString(cluster.LogOf(1))).back(), "last");
 }
 
 // Records that nobody else has yet, or that are of another leader's log, are not what is lost.
