@@ -45,7 +45,9 @@ std::string UsualNextStep(Cause cause, const std::string& mirror, const std::str
 bool IsPrintable(std::string_view character) {
   const char32_t code = TakeCodePoint(character).value_or(0);
   // Line separators and bidirectional controls would rearrange the text around them.
-  const bool rearranges = (code >= 0x2028 && code <= 0x202E) || (code >= 0x2066 && code <= 0x2069);
+  const bool rearranges = (code >= 0x2028 && code <= 0x202E) ||
+                          (code >= 0x2066 && code <= 0x2069) || code == 0x061C || code == 0x200E ||
+                          code == 0x200F;
   return code >= ' ' && (code <= '~' || code >= U'\u00A0') && !rearranges;
 }
 

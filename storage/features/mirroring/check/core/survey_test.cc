@@ -101,8 +101,9 @@ TEST_F(Survey, NamesWhatDoesNotCarryOver) {
   spec_.add_topics("a*");
   spec_.add_topics("typo");
   survey_.acls = SourceAcls{.other_count = 2, .refused = {"a bad host"}};
-  survey_.scram_users = std::vector<ScramUser>{{"alice"}, {"bob\xff"},       {"josé"}, {"山田"},
-                                               {"e\x1b"}, {"f\u009b\u2028"}, {"g"}};
+  survey_.scram_users = std::vector<ScramUser>{
+      {"alice"}, {"bob\xff"}, {"josé"}, {"山田"}, {"e\x1b"}, {"f\u009b\u2028\u061c\u200e\u200f"},
+      {"g"}};
   image_.security.users.Set("alice", {});
   survey_.quotas = UnlistedQuotas("it is denied");
   survey_.has_schemas_topic = true;
@@ -114,7 +115,7 @@ TEST_F(Survey, NamesWhatDoesNotCarryOver) {
   ExpectFinding("topics", "select no topic yet: typo");
   ExpectFinding("acls", "the source has 2");
   ExpectFinding("acls", "a bad host");
-  ExpectFinding("users", "missing here: bob?, josé, 山田, e?, f??, g");
+  ExpectFinding("users", "missing here: bob?, josé, 山田, e?, f?????, g");
   ExpectFinding("quotas", "it is denied");
   ExpectFinding("schemas", "--source-registry");
   EXPECT_FALSE(Report().findings(0).is_blocking());
