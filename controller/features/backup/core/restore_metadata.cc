@@ -13,6 +13,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/leader_racks.h"
 #include "common/metadata/placement.h"
 #include "common/metadata/security_records.h"
 #include "common/metadata/share_config.h"
@@ -68,6 +69,9 @@ class DraftedRestoration final : private Restoration {
   }
 
  private:
+  // A replication factor and the leader racks.
+  using Layout = std::pair<int32_t, std::string>;
+
   const Image& image() const override { return draft_.image(); }
   size_t record_count() const override { return command_.records.size(); }
   bool IsNew(const TopicId& id) const override { return std::ranges::count(new_topics_, id) > 0; }
@@ -77,16 +81,37 @@ class DraftedRestoration final : private Restoration {
     return std::min(metadata::TargetReplicationFactor(metadata::FromRecord(record)), node_count_);
   }
 
-  // Once for each replication factor, because each placement reads all partitions of the cluster.
-  Answer<void> PlaceReplicas() {
-    std::map<int32_t, int32_t> counts;
-    for (const Record& record : command_.records) {
-      if (record.has_partition()) ++counts[ReplicationFactorOf(record.partition())];
+  Layout LayoutOf(const metadata::v1::PartitionRecord& record) const {
+    return {ReplicationFactorOf(record), leader_racks_.at(metadata::IdOf(record).topic.ToString())};
+  }
+
+  // A topic's settings come before its partitions, in this command or in an earlier one.
+  void NoteLeaderRacks(const Record& record) {
+    if (record.has_partition()) {
+      const TopicId topic = metadata::IdOf(record.partition()).topic;
+      leader_racks_.try_emplace(
+          topic.ToString(),
+          metadata::EffectiveTopicConfig(image(), topic, metadata::kLeaderRacksKey).value);
+    } else if (record.has_config()) {
+      const metadata::ConfigKey key = metadata::KeyOf(record.config());
+      if (key.key != metadata::kLeaderRacksKey) return;
+      leader_racks_[key.resource] = record.config().value();
     }
-    for (const auto& [factor, count] : counts) {
+  }
+
+  // Once for each layout, because each placement reads all partitions of the cluster.
+  Answer<void> PlaceReplicas() {
+    for (const Record& record : command_.records) NoteLeaderRacks(record);
+    std::map<Layout, int32_t> counts;
+    for (const Record& record : command_.records) {
+      if (record.has_partition()) ++counts[LayoutOf(record.partition())];
+    }
+    for (const auto& [layout, count] : counts) {
+      const auto& [factor, racks] = layout;
       RETURN_IF_ERROR(CheckReplication(draft_.image(), factor));
-      places_[factor] = metadata::Place(draft_.image(), count, factor, command_.seed);
-      std::ranges::reverse(places_[factor]);
+      places_[layout] = metadata::Place(draft_.image(), count, factor, command_.seed,
+                                        metadata::LeaderRacks(racks));
+      std::ranges::reverse(places_[layout]);
     }
     return {};
   }
@@ -173,7 +198,7 @@ class DraftedRestoration final : private Restoration {
     if (epoch > std::numeric_limits<int32_t>::max() - metadata::kRestoreEpochGap) {
       return RefuseRecord("the leader epochs of a partition are used up");
     }
-    auto& places = places_[ReplicationFactorOf(record)];
+    auto& places = places_[LayoutOf(record)];
     metadata::Partition partition = NewPartition(draft_.image(), std::move(places.back()));
     places.pop_back();
     partition.leader_epoch = LeaderEpoch(static_cast<int32_t>(epoch));
@@ -184,8 +209,10 @@ class DraftedRestoration final : private Restoration {
   Draft draft_;
   const RestoreMetadata& command_;
   const int32_t node_count_;
-  // By replication factor, with the next one last.
-  std::map<int32_t, std::vector<std::vector<metadata::Replica>>> places_;
+  // By topic id.
+  std::map<std::string, std::string> leader_racks_;
+  // The next one comes last.
+  std::map<Layout, std::vector<std::vector<metadata::Replica>>> places_;
   std::vector<TopicId> new_topics_;
   std::set<PartitionId> new_partitions_;
 };

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/metadata/leader_racks.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/snapshot.h"
@@ -184,6 +185,34 @@ TEST_F(Tiering, RestoresARoutesPatternVersionButNotItsSkips) {
   ASSERT_EQ(CodeOf(restore), kNone);
   EXPECT_EQ(image().routes.Find("copies")->pattern_version, 2);
   EXPECT_TRUE(image().routes.Find("copies")->skips.empty());
+}
+
+TEST_F(Tiering, RestoresPartitionsIntoTheirLeaderRacks) {
+  const NodeId node(2);
+  metadata::Image with_rack = image();
+  metadata::Node racked = *image().nodes.Find(node);
+  racked.rack = "b";
+  with_rack.nodes.Set(node, racked);
+  Replace(with_rack);
+  const BucketClaim claim{ClusterId(NextUuid()), 1, true};
+  ASSERT_EQ(CodeOf(ClaimBucket{claim}), kNone);
+  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kRacksLevel));
+  const metadata::Topic topic{TopicId(NextUuid()), "t", {}};
+  const metadata::ConfigKey key{metadata::ConfigScope::kTopic, topic.id.ToString(),
+                                metadata::kLeaderRacksKey};
+  const metadata::Partition partition{.replicas = {{NodeId(9), DirectoryId(NextUuid())}}};
+  // The later partitions come without the setting.
+  RestoreMetadata first{claim, {metadata::ToRecord(topic), metadata::ToRecord(key, &racked.rack)}};
+  RestoreMetadata second{claim, {}};
+  for (int32_t i = 0; i < 6; ++i) {
+    (i < 3 ? first : second)
+        .records.push_back(metadata::ToRecord({topic.id, PartitionIndex(i)}, partition));
+  }
+  ASSERT_EQ(CodeOf(first), kNone);
+  ASSERT_EQ(CodeOf(second), kNone);
+  for (int32_t i = 0; i < 6; ++i) {
+    EXPECT_EQ(image().partitions.Find({topic.id, PartitionIndex(i)})->leader, node) << i;
+  }
 }
 
 TEST_F(Tiering, RefusesRestoredRecordsThatDoNotFit) {
