@@ -20,7 +20,8 @@ bool IsInPlace(const records::BatchHeader& header, const Candidate& at, const In
                std::optional<Offset> following, bool may_have_gaps) {
   if (const auto last = indexes.offsets.LastOf(at.position)) return *last == header.last_offset();
   if (at.expected == header.base_offset || following == header.end_offset()) return true;
-  return may_have_gaps && following > header.end_offset();
+  return may_have_gaps && at.expected && *at.expected < header.base_offset &&
+         following > header.end_offset();
 }
 
 // The batch behind the one at `position` by its length, or an earlier one that the index has.

@@ -192,26 +192,33 @@ TEST(Mending, ACorruptHeaderNeverMisleadsASearchByTime) {
   }
 }
 
-TEST(Mending, VerifiesTheOffsetBehindACorruptBatch) {
+// The batch before number `misplaced` has a wrong checksum, and that one a shifted offset.
+void ExpectBothDiagnosed(bool compacted, size_t misplaced, int shift) {
+  SCOPED_TRACE(testing::Message() << "batch " << misplaced << " by " << shift);
   constexpr size_t kOffsetLowByte = sizeof(int64_t) - 1;
   const Bytes batch = BatchOf("value", 4);
-  for (const size_t misplaced : {2U, 4U}) {
-    for (const int shift : {-2, 1, 4}) {
-      SCOPED_TRACE(testing::Message() << "batch " << misplaced << " by " << shift);
-      LogFixture t;
-      t.Open();
-      for (int i = 0; i < 5; ++i) ASSERT_TRUE(t.Append(batch));
-      t.Close();
-      std::string& file = *t.world.Find(std::string(kFolder) + "/00000000000000000000.log");
-      file.at((misplaced * batch.size()) - 2) ^= 1;
-      char& offset = file.at((misplaced * batch.size()) + kOffsetLowByte);
-      offset = static_cast<char>(offset + shift);
-      t.Open();
-      const int64_t corrupt = 4 * static_cast<int64_t>(misplaced - 1);
-      ASSERT_FALSE(t.Read(corrupt, corrupt + 1));
-      const Damage damage = t.Diagnose().value().value_or(Damage());
-      EXPECT_EQ(damage.from, Offset(corrupt));
-      EXPECT_EQ(damage.to, Offset(corrupt + 8));
+  LogFixture t;
+  t.Open();
+  for (int i = 0; i < 5; ++i) ASSERT_TRUE(t.Append(batch));
+  t.Close();
+  std::string& file = *t.world.Find(std::string(kFolder) + "/00000000000000000000.log");
+  file.at((misplaced * batch.size()) - 2) ^= 1;
+  char& offset = file.at((misplaced * batch.size()) + kOffsetLowByte);
+  offset = static_cast<char>(offset + shift);
+  t.options.compacted = compacted;
+  t.Open();
+  const int64_t corrupt = 4 * static_cast<int64_t>(misplaced - 1);
+  ASSERT_FALSE(t.Read(corrupt, corrupt + 1));
+  const Damage damage = t.Diagnose().value().value_or(Damage());
+  EXPECT_EQ(damage.from, Offset(corrupt));
+  EXPECT_EQ(damage.to, Offset(corrupt + 8));
+}
+
+TEST(Mending, VerifiesTheOffsetBehindACorruptBatch) {
+  for (const bool compacted : {false, true}) {
+    SCOPED_TRACE(compacted ? "compacted" : "not compacted");
+    for (const size_t misplaced : {2U, 4U}) {
+      for (const int shift : {-2, -1, 1, 4}) ExpectBothDiagnosed(compacted, misplaced, shift);
     }
   }
 }
