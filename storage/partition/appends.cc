@@ -6,10 +6,23 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/log/admission.h"
-#include "storage/partition/corrupt_end.h"
 #include "storage/partition/words.h"
 
 namespace weir::partition {
+namespace {
+
+// No follower can fetch past a corrupt range. If none has it, an operator must give it up, and with
+// it whatever was appended behind it.
+Answer<void> CheckEndIsIntact(const LocalReplica& replica) {
+  const auto is_uncommitted_end = [&](const log::Damage& damage) {
+    return damage.to == replica.log->end() && damage.from >= replica.rules->high_watermark();
+  };
+  if (std::ranges::none_of(replica.log->damages(), is_uncommitted_end)) return {};
+  return Refuse(ErrorCode::kNotLeaderOrFollower,
+                "the leader's last batch is corrupt, and it waits for another replica; try again");
+}
+
+}  // namespace
 
 void Appends::Append(Bytes batch, int acks, Duration timeout, Callback<void(AppendAnswer)> done,
                      log::Origin origin, std::shared_ptr<const void> hold) {

@@ -111,11 +111,7 @@ void Healer::Ask(Partition& partition, const log::Damage& damage) {
   const auto epoch = partition.shared_log().epoch();
   const Offset from = std::max(damage.from, partition.log()->start());
   const auto holders = partition.shared_log().HoldersOf(from, damage.to);
-  if (!epoch || holders.empty()) {
-    // A leader truncates a last batch that was never committed.
-    partition.Upkeep(std::nullopt);
-    return Later("no other replica is known to hold it now");
-  }
+  if (!epoch || holders.empty()) return Later("no other replica is known to hold it now");
   const NodeId holder = holders[wards_.at(*present_).asked++ % holders.size()];
   auto endpoint = endpoint_of_(holder);
   if (!endpoint) return Later("nobody knows where the other replica is");

@@ -161,28 +161,28 @@ class CorruptEnd : public Healing {
     cluster.world().RunFor(seconds(1));
     ASSERT_EQ(DamagesOf(1).size(), 1U);
   }
-  void SetEligible(NodeId node) {
-    cluster.Change([node](PartitionState& state) { state.eligible_leaders = {node}; });
-  }
 };
 
-TEST_F(CorruptEnd, IsTruncatedOnceAnEligibleReplicaLacksIt) {
+TEST_F(CorruptEnd, StaysUntilAReplicaThatLacksItIsElected) {
   Restart(/*is_replicated=*/false);
-  SetEligible(NodeId(2));
-  EXPECT_EQ(cluster.Appended(1, "early", 1).error().code, ErrorCode::kNotLeaderOrFollower);
-  cluster.Start(3);
-  EXPECT_FALSE(IsMended(1, seconds(60))) << "node 3 may lack committed records";
-  cluster.Start(2);
+  for (const int id : {2, 3}) cluster.Start(id);
+  for (const bool flush : {true, false}) {
+    cluster.SetFlush(flush);
+    ASSERT_FALSE(IsMended(1, seconds(60))) << "the batch may have been acknowledged";
+    const auto early = cluster.Appended(1, "early", 1);
+    ASSERT_FALSE(early);
+    EXPECT_EQ(early.error().code, ErrorCode::kNotLeaderOrFollower);
+  }
+  cluster.Lead(2);
   ASSERT_TRUE(IsMended(1, seconds(60)));
   ASSERT_TRUE(cluster.Settle());
   EXPECT_EQ(cluster.LogOf(1), whole);
-  ASSERT_TRUE(cluster.Appended(1, "more", -1));
-  for (const int id : {2, 3}) EXPECT_EQ(cluster.LogOf(id), cluster.LogOf(1));
+  ASSERT_TRUE(cluster.Appended(2, "more", -1));
+  for (const int id : {1, 3}) EXPECT_EQ(cluster.LogOf(id), cluster.LogOf(2));
 }
 
 TEST_F(CorruptEnd, IsRepairedIfAFollowerHasIt) {
   Restart(/*is_replicated=*/true);
-  SetEligible(NodeId(2));
   cluster.Start(2);
   ASSERT_TRUE(IsMended(1, seconds(60)));
   EXPECT_EQ(PartitionCluster::ValuesOf(Bytes::FromString(cluster.LogOf(1))).back(), "last");

@@ -6,7 +6,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "common/base/error.h"
 #include "common/base/error_code.h"
@@ -28,8 +27,6 @@ struct PartitionState {
   log::LogOptions log;
   // How long a response for acks=1 waits for the slower of the in-sync followers. 0: for none.
   Duration follower_wait{};
-  // The replicas outside the ISR that have every committed record.
-  std::vector<NodeId> eligible_leaders = {};
   // A replica outside the ISR may be elected without the leader hearing of it.
   bool may_be_replaced = false;
   // While it is not in sync, a follower gets what this node's rate for throttled replicas allows,

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
-#include "storage/partition/corrupt_end.h"
 #include "storage/partition/proto_ids.h"
 #include "storage/partition/words.h"
 
@@ -113,17 +112,13 @@ replica::Assignment Partition::WantedAssignment() const {
   return assignment;
 }
 
-void Partition::GiveUpRole() {
+void Partition::Reopen() {
+  replica_.is_opening = true;
+  if (!is_open()) return OpenLog();
   replica::Assignment nobody = replica_.rules->assignment();
   nobody.leader = kNoNode;
   replica_.rules->Apply(nobody, replica_.Now());
   Settle();
-}
-
-void Partition::Reopen() {
-  replica_.is_opening = true;
-  if (!is_open()) return OpenLog();
-  GiveUpRole();
   replica_.log->Close(lifetime_.Bind([this](Result<void> closed) {
     if (!closed) return Fail(closed.error().While("closing the log to change its options"));
     replica_.log.reset();
@@ -268,10 +263,8 @@ void Partition::CarryOut(const replica::AskIsr& effect) {
 }
 
 void Partition::CarryOut(const replica::TruncateTo& effect) {
-  const bool is_follower = replica_.rules->assignment().leader != kNoNode;
-  const char* reason = is_follower ? ", where it parts from the leader's" : "";
   LOG(INFO) << id() << " cuts its log from " << log()->end() << " to " << effect.end
-            << (state().truncate_to ? ", for its mirror" : reason);
+            << (state().truncate_to ? ", for its mirror" : ", where it parts from the leader's");
   // Committed records are lost, and compaction may have removed earlier ones in their favour. The
   // leader still has those. After an unclean election, the bucket may have another replica's
   // records, so only the last good copy of a damaged object is a reason to keep the rest.
@@ -415,19 +408,8 @@ void Partition::OnTimer() {
 
 void Partition::Upkeep(std::optional<WallTime> now) {
   if (!replica_.stands()) return;
-  if (const auto end = UncommittedCorruptEnd(replica_)) return TruncateAsLeader(*end);
   deletions_.Advance();
   replica_.log->Upkeep(high_watermark(), now);
-}
-
-// It leads again in the same epoch, in which it has appended nothing.
-void Partition::TruncateAsLeader(Offset end) {
-  LOG(WARNING) << id() << " truncates its corrupt records from offset " << end
-               << " on: they were never committed, and no follower has them";
-  GiveUpRole();
-  has_wanted_ = true;
-  replica_.rules->Truncate(end);
-  Settle();
 }
 
 void Partition::DeleteUploaded() {

@@ -200,8 +200,6 @@ class Partition : private log::LogEvents {
 
   void ApplyWanted();
   void AppendLost(const records::Marker& marker);
-  void GiveUpRole();
-  void TruncateAsLeader(Offset end);
   void Reopen();
   void OpenLog();
   void Opened(Result<std::unique_ptr<log::Log>> opened);

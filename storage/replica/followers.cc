@@ -243,16 +243,6 @@ std::vector<NodeId> Followers::HoldersOf(Offset from, Offset to) const {
   return holders;
 }
 
-std::map<NodeId, Offset> Followers::ReportedEnds(const Assignment& assignment) const {
-  std::map<NodeId, Offset> ends;
-  for (const auto& [node, progress] : followers_) {
-    if (progress.epoch != kNoNodeEpoch && progress.epoch == assignment.replicas.at(node).epoch) {
-      ends.emplace(node, progress.appended);
-    }
-  }
-  return ends;
-}
-
 Offset Followers::LowWatermark(const std::set<NodeId>& isr, Offset own) const {
   Offset least = own;
   for (const auto& [node, progress] : followers_) {

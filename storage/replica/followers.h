@@ -69,9 +69,6 @@ class Followers {
   std::map<NodeId, Offset> InSyncWith(const std::set<NodeId>& isr, Offset offset) const;
   // Whose logs hold all of [from, to).
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
-  // The log end offsets of those that have followed since they last registered, also if they do not
-  // follow now.
-  std::map<NodeId, Offset> ReportedEnds(const Assignment& assignment) const;
   // No log of `isr` begins before it, nor before `own`.
   Offset LowWatermark(const std::set<NodeId>& isr, Offset own) const;
   // All logs are compacted up to there. One that was not heard of may not be at all.

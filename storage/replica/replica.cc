@@ -248,11 +248,6 @@ std::vector<NodeId> Replica::HoldersOf(Offset from, Offset to) const {
   return leading()->followers().HoldersOf(from, to);
 }
 
-std::map<NodeId, Offset> Replica::ReportedEnds() const {
-  if (!leads()) return {};
-  return leading()->followers().ReportedEnds(state_.assignment);
-}
-
 bool Replica::IsFollowedByAll() const {
   return leads() && std::ranges::all_of(state_.assignment.replicas, [this](const auto& replica) {
            return replica.first == state_.self || leading()->followers().EpochOf(replica.first);

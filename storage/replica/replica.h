@@ -100,8 +100,6 @@ class Replica {
   void AcksWanted(Instant now);
   // As leader: the followers whose logs hold all of [from, to), as it stands here.
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
-  // As leader: see Followers.
-  std::map<NodeId, Offset> ReportedEnds() const;
   // As leader: all other replicas follow it now.
   bool IsFollowedByAll() const;
   // As leader: no log of a replica in sync begins before it, its own included.

@@ -293,7 +293,6 @@ void Partitions::Apply(partition::Partition& here, const Directory& home,
   if (awaits_all_followers_ && state.follower_wait > Duration()) {
     state.follower_wait = std::chrono::hours(1);
   }
-  state.eligible_leaders = record.eligible_leaders;
   state.may_be_replaced = is_cut_off_ && !record.eligible_leaders.empty();
   if (IsPaused(id)) state.assignment.leader = kNoNode;
   if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
