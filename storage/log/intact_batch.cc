@@ -31,7 +31,8 @@ std::optional<Candidate> After(uint64_t position, std::string_view header, const
     codec::Reader length(header.substr(sizeof(Offset)));
     Candidate behind{position + records::kLengthCountsFrom + length.Fixed<uint32_t>()};
     if (const auto parsed = records::ParseHeader(header)) behind.expected = parsed->end_offset();
-    if (!indexed || behind.position < *indexed) return behind;
+    const bool is_plausible = behind.position >= position + records::kHeaderBytes;
+    if (is_plausible && (!indexed || behind.position < *indexed)) return behind;
   }
   return indexed ? std::optional(Candidate{*indexed}) : std::nullopt;
 }
@@ -52,11 +53,7 @@ host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
     const bool fits = header && position + header->size() <= end.position;
     if (fits) bytes = co_await ReadFile(file, position, header->size() + records::kHeaderBytes);
     if (!bytes) co_return std::unexpected(bytes.error());
-    if (!fits || !records::ParseBatch(bytes->view())) {
-      // This may be no batch at all, so its length leads nowhere.
-      *bytes = Bytes();
-      continue;
-    }
+    if (!fits || !records::ParseBatch(bytes->view())) continue;
     std::optional<Offset> following;
     if (position + header->size() == end.position) {
       following = end.offset;

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// A corrupt range includes an intact batch only if nothing can confirm that batch's offset.
+#include <gtest/gtest.h>
+
+#include <initializer_list>
+#include <string>
+#include <utility>
+
+#include "storage/log/format/names.h"
+#include "storage/log/log_fixture.h"
+
+namespace weir::log {
+namespace {
+
+// Batches of one record, `stride` offsets apart, with no index entry between them.
+class SpacedLog : public LogFixture {
+ public:
+  using Range = std::pair<int64_t, int64_t>;
+  struct Flip {
+    size_t batch;
+    size_t byte;
+    char mask = 1;
+  };
+
+  explicit SpacedLog(int64_t stride) : LogFixture({.compacted = stride > 1}) {
+    Open();
+    for (int64_t i = 0; i < 8; ++i) {
+      records::Stamp(batch_.data(), Offset(i * stride), LeaderEpoch(1));
+      EXPECT_TRUE(log->AppendAsFollower(Bytes::FromString(batch_), LeaderEpoch(1)));
+      world.RunAll();
+    }
+    Close();
+  }
+
+  Range RangeAfter(std::initializer_list<Flip> flips) {
+    std::string& file = *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
+    for (const Flip& flip : flips) {
+      char& byte = file.at((flip.batch * batch_.size()) + flip.byte);
+      byte = static_cast<char>(byte ^ flip.mask);
+    }
+    Open();
+    for (Offset from; from < log->end(); from = from + 1) {
+      if (!Read(from.value(), log->end().value())) break;
+    }
+    const Damage damage = Diagnose().value().value_or(Damage());
+    return {damage.from.value(), damage.to.value()};
+  }
+
+ private:
+  std::string batch_ = BatchOf("value").ToString();
+};
+
+constexpr size_t kOffsetByte = sizeof(int64_t) - 1;
+constexpr size_t kMagicByte = records::kStampedBytes;
+constexpr size_t kLastOffsetDeltaByte = 26;
+constexpr size_t kPayloadByte = records::kHeaderBytes + 7;
+
+TEST(CorruptRange, EndsBehindAdjacentCorruptBatches) {
+  EXPECT_EQ(SpacedLog(1).RangeAfter({{2, kPayloadByte}, {3, kPayloadByte}}),
+            SpacedLog::Range(2, 4));
+  EXPECT_EQ(SpacedLog(3).RangeAfter({{2, kPayloadByte}, {3, kPayloadByte}}),
+            SpacedLog::Range(4, 12));
+}
+
+TEST(CorruptRange, IncludesBothBatchesOfAnOverlapNextToAGap) {
+  const SpacedLog::Range both(4, 12);
+  EXPECT_EQ(SpacedLog(3).RangeAfter({{2, kLastOffsetDeltaByte, 8}}), both);
+  EXPECT_EQ(SpacedLog(3).RangeAfter({{2, kPayloadByte}, {3, kOffsetByte, 15}}), both);
+  EXPECT_EQ(SpacedLog(3).RangeAfter({{2, kOffsetByte, 64}, {3, kOffsetByte, 15}}), both);
+}
+
+TEST(CorruptRange, IncludesOnlyNeighboursThatAnUnreadableHeaderCannotConfirm) {
+  EXPECT_EQ(SpacedLog(1).RangeAfter({{2, kMagicByte}}), SpacedLog::Range(2, 3));
+  EXPECT_EQ(SpacedLog(3).RangeAfter({{2, kMagicByte}}), SpacedLog::Range(1, 12));
+}
+
+}  // namespace
+}  // namespace weir::log
