@@ -22,14 +22,19 @@ class SpacedLog : public LogFixture {
     char mask = 1;
   };
 
-  explicit SpacedLog(int64_t stride) : LogFixture({.compacted = stride > 1}) {
+  explicit SpacedLog(int64_t stride, const std::string& value = "value")
+      : LogFixture({.compacted = stride > 1}), batch_(BatchOf(value).ToString()) {
     Open();
     for (int64_t i = 0; i < 8; ++i) {
-      records::Stamp(batch_.data(), Offset(i * stride), LeaderEpoch(1));
-      EXPECT_TRUE(log->AppendAsFollower(Bytes::FromString(batch_), LeaderEpoch(1)));
+      EXPECT_TRUE(log->AppendAsFollower(BatchAt(i * stride), LeaderEpoch(1)));
       world.RunAll();
     }
     Close();
+  }
+
+  Bytes BatchAt(int64_t offset) {
+    records::Stamp(batch_.data(), Offset(offset), LeaderEpoch(1));
+    return Bytes::FromString(batch_);
   }
 
   Range RangeAfter(std::initializer_list<Flip> flips) {
@@ -47,10 +52,11 @@ class SpacedLog : public LogFixture {
   }
 
  private:
-  std::string batch_ = BatchOf("value").ToString();
+  std::string batch_;
 };
 
 constexpr size_t kOffsetByte = sizeof(int64_t) - 1;
+constexpr size_t kLengthByte = records::kLengthCountsFrom - 1;
 constexpr size_t kMagicByte = records::kStampedBytes;
 constexpr size_t kLastOffsetDeltaByte = 26;
 constexpr size_t kPayloadByte = records::kHeaderBytes + 7;
@@ -72,6 +78,30 @@ TEST(CorruptRange, IncludesBothBatchesOfAnOverlapNextToAGap) {
 TEST(CorruptRange, IncludesOnlyNeighboursThatAnUnreadableHeaderCannotConfirm) {
   EXPECT_EQ(SpacedLog(1).RangeAfter({{2, kMagicByte}}), SpacedLog::Range(2, 3));
   EXPECT_EQ(SpacedLog(3).RangeAfter({{2, kMagicByte}}), SpacedLog::Range(1, 12));
+}
+
+TEST(CorruptRange, EndsWhereTheChecksumShowsIfOnlyTheLengthIsCorrupt) {
+  for (const char mask : {1, 32, 64}) {
+    EXPECT_EQ(SpacedLog(1).RangeAfter({{2, kLengthByte, mask}}), SpacedLog::Range(2, 3));
+  }
+}
+
+TEST(CorruptRange, NeverEndsAtBatchesWithinARecord) {
+  std::string value;
+  for (const int offset : {3, 4}) {
+    std::string batch = BatchOf("foreign").ToString();
+    records::Stamp(batch.data(), Offset(offset), LeaderEpoch(1));
+    value += batch;
+  }
+  const Bytes outer = BatchOf(value);
+  const auto mask = static_cast<char>((outer.size() - records::kLengthCountsFrom) ^
+                                      (outer.view().find(value) - records::kLengthCountsFrom));
+  ASSERT_LT(outer.size(), 256U);
+  SpacedLog length(1, value);
+  EXPECT_EQ(length.RangeAfter({{2, kLengthByte, mask}}), SpacedLog::Range(2, 3));
+  EXPECT_EQ(length.log->damages().at(0).bytes, outer.size());
+  EXPECT_EQ(SpacedLog(1, value).RangeAfter({{2, kLengthByte, mask}, {2, kLastOffsetDeltaByte}}),
+            SpacedLog::Range(2, 8));
 }
 
 }  // namespace

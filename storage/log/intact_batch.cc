@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/log/intact_batch.h"
 
+#include <algorithm>
 #include <optional>
 
+#include "common/codec/crc32c.h"
 #include "common/codec/reader.h"
 
 namespace weir::log {
@@ -24,17 +26,57 @@ bool IsInPlace(const records::BatchHeader& header, const Candidate& at, const In
          following > header.end_offset();
 }
 
-// The batch behind the one at `position` by its length, or an earlier one that the index has.
-std::optional<Candidate> After(uint64_t position, std::string_view header, const Indexes& indexes) {
-  const std::optional<uint64_t> indexed = indexes.offsets.PositionAfter(position);
-  if (header.size() >= records::kHeaderBytes) {
-    codec::Reader length(header.substr(sizeof(Offset)));
-    Candidate behind{position + records::kLengthCountsFrom + length.Fixed<uint32_t>()};
-    if (const auto parsed = records::ParseHeader(header)) behind.expected = parsed->end_offset();
-    const bool is_plausible = behind.position >= position + records::kHeaderBytes;
-    if (is_plausible && (!indexed || behind.position < *indexed)) return behind;
+uint64_t StatedSize(std::string_view header) {
+  codec::Reader length(header.substr(sizeof(Offset)));
+  return records::kLengthCountsFrom + length.Fixed<uint32_t>();
+}
+
+// The size at which the batch at the front of `bytes` has its checksum, whatever its length says.
+std::optional<uint64_t> CheckedSize(std::string_view bytes) {
+  const auto checksum = codec::Reader(bytes.substr(records::kChecksumAt)).Fixed<uint32_t>();
+  uint32_t sum = 0;
+  size_t summed = records::kChecksumCoversFrom;
+  for (size_t size = records::kHeaderBytes; size <= bytes.size(); ++size) {
+    const size_t magic_at = size + records::kStampedBytes;
+    if (magic_at < bytes.size() && bytes[magic_at] != records::kMagic) continue;
+    sum = codec::Crc32c(bytes.substr(summed, size - summed), sum);
+    summed = size;
+    if (sum == checksum) return size;
   }
-  return indexed ? std::optional(Candidate{*indexed}) : std::nullopt;
+  return std::nullopt;
+}
+
+// Whether the batches' lengths lead from `position` to `limit`, where one is known to begin.
+host::Task<Result<bool>> LeadsTo(FilePointer file, uint64_t position, uint64_t limit) {
+  while (position < limit) {
+    auto header = co_await ReadFile(file, position, records::kHeaderBytes);
+    if (!header) co_return std::unexpected(header.error());
+    if (header->size() < records::kHeaderBytes) co_return false;
+    if (StatedSize(header->view()) < records::kHeaderBytes) co_return false;
+    position += StatedSize(header->view());
+  }
+  co_return position == limit;
+}
+
+// The batch behind the one at `position`, or else `limit`. A record may contain what looks like
+// batches, so a length counts only if the checksum or the later lengths confirm it.
+host::Task<Result<Candidate>> After(FilePointer file, uint64_t position, uint64_t limit) {
+  constexpr uint64_t kCheckedBytesMax = 8 << 20;
+  auto bytes = co_await ReadFile(file, position, std::min(limit - position, kCheckedBytesMax));
+  if (!bytes) co_return std::unexpected(bytes.error());
+  if (bytes->size() < records::kHeaderBytes) co_return Candidate{limit};
+  std::optional<uint64_t> size = CheckedSize(bytes->view());
+  if (!size) {
+    const auto is_confirmed = co_await LeadsTo(file, position, limit);
+    if (!is_confirmed) co_return std::unexpected(is_confirmed.error());
+    if (!*is_confirmed) co_return Candidate{limit};
+    size = StatedSize(bytes->view());
+  }
+  Candidate behind{position + *size};
+  if (const auto header = records::ParseHeader(bytes->view())) {
+    behind.expected = header->end_offset();
+  }
+  co_return behind;
 }
 
 }  // namespace
@@ -43,11 +85,12 @@ host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
                                                std::shared_ptr<const Indexes> indexes,
                                                uint64_t position, WholeBatch end,
                                                bool may_have_gaps, MayFollow may_follow) {
-  auto bytes = co_await ReadFile(file, position, records::kHeaderBytes);
-  if (!bytes) co_return std::unexpected(bytes.error());
-  while (const std::optional<Candidate> next = After(position, bytes->view(), *indexes)) {
+  while (position < end.position) {
+    const uint64_t indexed = indexes->offsets.PositionAfter(position).value_or(end.position);
+    const auto next = co_await After(file, position, std::min(indexed, end.position));
+    if (!next) co_return std::unexpected(next.error());
     position = next->position;
-    bytes = co_await ReadFile(file, position, records::kHeaderBytes);
+    auto bytes = co_await ReadFile(file, position, records::kHeaderBytes);
     if (!bytes) co_return std::unexpected(bytes.error());
     const auto header = records::ParseHeader(bytes->view());
     const bool fits = header && position + header->size() <= end.position;

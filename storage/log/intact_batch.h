@@ -23,8 +23,8 @@ struct WholeBatch {
 // Judges the offset and the leader epoch of a batch, which its checksum does not cover.
 using MayFollow = std::function<bool(const records::BatchHeader&, uint64_t position)>;
 
-// Follows batch lengths from the corrupt batch at `position`, and else the index. Returns `end` if
-// neither leads to an intact batch. The index or a neighbour must confirm that batch's offset,
+// Follows verified lengths from the corrupt batch at `position`, and else the index. Returns `end`
+// if neither leads to an intact batch. The index or a neighbour must confirm that batch's offset,
 // unless the log `may_have_gaps` and both neighbours allow it.
 host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
                                                std::shared_ptr<const Indexes> indexes,
