@@ -104,5 +104,17 @@ TEST(CorruptRange, NeverEndsAtBatchesWithinARecord) {
             SpacedLog::Range(2, 8));
 }
 
+TEST(CorruptRange, IsRepairedBeforeAGapInTheActiveSegment) {
+  SpacedLog t(3);
+  ASSERT_EQ(t.RangeAfter({{2, kPayloadByte}}), SpacedLog::Range(4, 9));
+  t.Upkeep(t.log->end().value());
+  const Bytes intact = t.BatchAt(6);
+  ASSERT_TRUE(t.Mend(intact));
+  // An empty response says that the range has no more.
+  ASSERT_TRUE(t.Mend(Bytes()));
+  EXPECT_TRUE(t.log->damages().empty());
+  EXPECT_EQ(t.Read(4, 9).value().view(), intact.view());
+}
+
 }  // namespace
 }  // namespace weir::log

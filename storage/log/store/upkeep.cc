@@ -72,7 +72,12 @@ host::Task<Result<void>> Upkeep::Retain(Offset limit, std::optional<WallTime> no
   // Recovery closes a corrupt segment, and a repair can rewrite it only below the recovery point.
   const bool blocks_repair =
       !log_.damages.empty() && !log_.segments.has_active() && !recovery_point_.IsCurrent();
-  if ((is_overdue || blocks_repair) && appender_.Rests()) {
+  // Next to a gap, a range is repaired only by a rewrite, which needs a closed segment.
+  const bool needs_rewrite = recovery_point_.has_gaps_marker() && log_.segments.has_active() &&
+                             !log_.damages.empty() &&
+                             log_.damages.all().back().to > log_.segments.back()->base();
+  if (needs_rewrite) appender_.RollSoon();
+  if ((is_overdue || blocks_repair || needs_rewrite) && appender_.Rests()) {
     if (auto closed = co_await appender_.CloseActive(); !closed) co_return closed;
   }
   RetentionPlan plan = deleter_.PlanOf(rules, log_.ends.start, limit, now);
