@@ -29,7 +29,6 @@ class SpacedLog : public LogFixture {
       EXPECT_TRUE(log->AppendAsFollower(BatchAt(i * stride), LeaderEpoch(1)));
       world.RunAll();
     }
-    Close();
   }
 
   Bytes BatchAt(int64_t offset) {
@@ -37,7 +36,10 @@ class SpacedLog : public LogFixture {
     return Bytes::FromString(batch_);
   }
 
-  Range RangeAfter(std::initializer_list<Flip> flips) {
+  // Without `is_clean`, the process is killed, so recovery scans the batches.
+  Range RangeAfter(std::initializer_list<Flip> flips, bool is_clean = true) {
+    if (is_clean) Close();
+    log.reset();
     std::string& file = *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
     for (const Flip& flip : flips) {
       char& byte = file.at((flip.batch * batch_.size()) + flip.byte);
@@ -86,21 +88,45 @@ TEST(CorruptRange, EndsWhereTheChecksumShowsIfOnlyTheLengthIsCorrupt) {
   }
 }
 
-TEST(CorruptRange, NeverEndsAtBatchesWithinARecord) {
-  std::string value;
-  for (const int offset : {3, 4}) {
-    std::string batch = BatchOf("foreign").ToString();
-    records::Stamp(batch.data(), Offset(offset), LeaderEpoch(1));
-    value += batch;
+// Each record's value is two batches that would fit behind batch 2.
+class EmbeddedBatches : public testing::Test {
+ protected:
+  EmbeddedBatches() {
+    for (const int offset : {3, 4}) {
+      std::string batch = BatchOf("foreign").ToString();
+      records::Stamp(batch.data(), Offset(offset), LeaderEpoch(1));
+      value += batch;
+    }
+    outer = BatchOf(value);
+    length_to_value.mask =
+        static_cast<char>((outer.size() - records::kLengthCountsFrom) ^
+                          (outer.view().find(value) - records::kLengthCountsFrom));
   }
-  const Bytes outer = BatchOf(value);
-  const auto mask = static_cast<char>((outer.size() - records::kLengthCountsFrom) ^
-                                      (outer.view().find(value) - records::kLengthCountsFrom));
-  ASSERT_LT(outer.size(), 256U);
-  SpacedLog length(1, value);
-  EXPECT_EQ(length.RangeAfter({{2, kLengthByte, mask}}), SpacedLog::Range(2, 3));
-  EXPECT_EQ(length.log->damages().at(0).bytes, outer.size());
-  EXPECT_EQ(SpacedLog(1, value).RangeAfter({{2, kLengthByte, mask}, {2, kLastOffsetDeltaByte}}),
+
+  void ExpectOnlyThatBatchIsCorrupt(SpacedLog::Flip flip, bool is_clean) const {
+    SCOPED_TRACE(testing::Message() << "byte " << flip.byte << (is_clean ? "" : " after a kill"));
+    SpacedLog t(1, value);
+    ASSERT_EQ(t.RangeAfter({flip}, is_clean), SpacedLog::Range(2, 3));
+    EXPECT_EQ(t.log->damages().at(0).bytes, outer.size());
+    EXPECT_EQ(t.log->end(), Offset(8));
+  }
+
+  std::string value;
+  Bytes outer;
+  SpacedLog::Flip length_to_value{2, kLengthByte};
+};
+
+TEST_F(EmbeddedBatches, DoNotEndTheRangeOfOneCorruptByte) {
+  for (const bool is_clean : {true, false}) {
+    ExpectOnlyThatBatchIsCorrupt(length_to_value, is_clean);
+    for (size_t byte = sizeof(int64_t); byte < outer.size(); ++byte) {
+      ExpectOnlyThatBatchIsCorrupt({2, byte, '\x80'}, is_clean);
+    }
+  }
+}
+
+TEST_F(EmbeddedBatches, DoNotConfirmTheLengthOfABatchWithMoreCorruption) {
+  EXPECT_EQ(SpacedLog(1, value).RangeAfter({length_to_value, {2, kLastOffsetDeltaByte}}),
             SpacedLog::Range(2, 8));
 }
 

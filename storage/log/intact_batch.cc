@@ -4,8 +4,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "common/codec/crc32c.h"
-#include "common/codec/reader.h"
+#include "storage/log/batch_size.h"
 
 namespace weir::log {
 
@@ -24,26 +23,6 @@ bool IsInPlace(const records::BatchHeader& header, const Candidate& at, const In
   if (at.expected == header.base_offset || following == header.end_offset()) return true;
   return may_have_gaps && at.expected && *at.expected < header.base_offset &&
          following > header.end_offset();
-}
-
-uint64_t StatedSize(std::string_view header) {
-  codec::Reader length(header.substr(sizeof(Offset)));
-  return records::kLengthCountsFrom + length.Fixed<uint32_t>();
-}
-
-// The size at which the batch at the front of `bytes` has its checksum, whatever its length says.
-std::optional<uint64_t> CheckedSize(std::string_view bytes) {
-  const auto checksum = codec::Reader(bytes.substr(records::kChecksumAt)).Fixed<uint32_t>();
-  uint32_t sum = 0;
-  size_t summed = records::kChecksumCoversFrom;
-  for (size_t size = records::kHeaderBytes; size <= bytes.size(); ++size) {
-    const size_t magic_at = size + records::kStampedBytes;
-    if (magic_at < bytes.size() && bytes[magic_at] != records::kMagic) continue;
-    sum = codec::Crc32c(bytes.substr(summed, size - summed), sum);
-    summed = size;
-    if (sum == checksum) return size;
-  }
-  return std::nullopt;
 }
 
 // Whether the batches' lengths lead from `position` to `limit`, where one is known to begin.

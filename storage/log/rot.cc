@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "common/codec/crc32c.h"
 #include "common/records/batch.h"
+#include "storage/log/batch_size.h"
 
 namespace weir::log {
 namespace {
@@ -82,11 +82,13 @@ std::optional<WholeBatch> BehindMisplaced(std::string_view bytes, records::Batch
   return behind;
 }
 
-// Whether `bytes` are the whole batch, so that only its length is corrupt.
-bool HasChecksum(std::string_view bytes, const records::BatchHeader& header, size_t& left) {
-  if (bytes.size() < kHeaderBytes || bytes.size() > left) return false;
-  left -= bytes.size();
-  return codec::Crc32c(bytes.substr(records::kChecksumCoversFrom)) == header.checksum;
+// Where the search for an intact batch begins, if the checksum does not show the corrupt one's
+// size. The length of an invalid header counts only if a header or the end of the file confirms it.
+size_t SearchStart(std::string_view bytes) {
+  const uint64_t size = StatedSize(bytes);
+  const bool is_confirmed =
+      size == bytes.size() || (size < bytes.size() && records::ParseHeader(bytes.substr(size)));
+  return is_confirmed || records::ParseHeader(bytes) ? size : 1;
 }
 
 // Where the batch behind `header` begins, if the one before `header` ends at `end`.
@@ -118,7 +120,7 @@ std::optional<WholeBatch> FirstInPlace(std::string_view bytes, size_t position,
 // As BehindRot, with the result's position in `bytes`.
 std::optional<WholeBatch> Behind(std::string_view bytes, uint64_t position, Offset least,
                                  const TailIndex& index) {
-  if (LacksFirstSector(bytes, position)) return std::nullopt;
+  if (bytes.size() < kHeaderBytes || LacksFirstSector(bytes, position)) return std::nullopt;
   const auto header = records::ParseHeader(bytes.substr(0, kHeaderBytes));
   if (header && records::ParseBatch(bytes)) {
     if (LacksHighBytes(header->base_offset, least, position)) return std::nullopt;
@@ -126,14 +128,12 @@ std::optional<WholeBatch> Behind(std::string_view bytes, uint64_t position, Offs
   }
   constexpr size_t kMagicAt = 16;
   size_t left = kReadMost;
-  for (size_t at = 1; at + kHeaderBytes <= bytes.size(); ++at) {
+  const std::optional<uint64_t> checked = CheckedSize(bytes);
+  for (size_t at = checked.value_or(SearchStart(bytes)); at + kHeaderBytes <= bytes.size(); ++at) {
     if (bytes[at + kMagicAt] != records::kMagic) continue;
     if (!IsWholeAt(bytes.substr(at), least, left)) continue;
-    const std::string_view broken = bytes.substr(0, at);
-    const bool has_checksum = header && HasChecksum(broken, *header, left);
-    // What a batch contains may look like batches.
-    if (!has_checksum && header && at < header->size()) continue;
-    if (!has_checksum && HasUnwritten(broken)) break;
+    const bool has_checksum = checked == at;
+    if (!has_checksum && HasUnwritten(bytes.substr(0, at))) break;
     std::optional<Offset> expected;
     if (header && (has_checksum || at == header->size())) {
       expected = BaseBehind(*header, least, index.gaps);
@@ -163,8 +163,7 @@ std::optional<WholeBatch> EndOfUnfollowed(std::string_view bytes, uint64_t posit
       index.epochs.EpochAt(header->last_offset()) != header->leader_epoch) {
     return std::nullopt;
   }
-  size_t left = kReadMost;
-  if (HasChecksum(bytes, *header, left)) return WholeBatch{bytes.size(), header->end_offset()};
+  if (CheckedSize(bytes) == bytes.size()) return WholeBatch{bytes.size(), header->end_offset()};
   const size_t size = header->size();
   if (size > bytes.size() || HasUnwritten(bytes.substr(0, size)) ||
       LacksLastSector(bytes, size, position)) {
