@@ -6,6 +6,7 @@
 
 #include "common/records/batch.h"
 #include "storage/log/batch_size.h"
+#include "storage/log/unwritten.h"
 
 namespace weir::log {
 namespace {
@@ -14,31 +15,6 @@ using records::kHeaderBytes;
 
 // What is looked through for a whole batch: a few times the largest that most topics take.
 constexpr uint64_t kReach = 8 << 20;
-// A sector that was never written; records have such runs too, which then count as torn.
-constexpr size_t kUnwrittenBytes = 512;
-// A sector is written whole or not at all, so fewer zeros before an intact batch are data. Only the
-// high bytes of that batch's offset, which are zeros anyway, can share an unwritten sector.
-constexpr size_t kUnwrittenAtEnd = kUnwrittenBytes - sizeof(int64_t);
-
-// A batch that begins near the end of a sector may have lost just that much. Its first seven bytes
-// say nothing, because they are the high bytes of its offset.
-bool LacksFirstSector(std::string_view bytes, uint64_t position) {
-  const size_t in_sector = kUnwrittenBytes - position % kUnwrittenBytes;
-  const size_t zeros = std::clamp(in_sector, sizeof(int64_t), kHeaderBytes);
-  return bytes.substr(0, zeros).find_first_not_of('\0') == bytes.npos;
-}
-
-bool HasUnwritten(std::string_view bytes) {
-  if (bytes.ends_with(std::string(kUnwrittenAtEnd, '\0'))) return true;
-  size_t at = 0;
-  while (at + kUnwrittenBytes <= bytes.size()) {
-    // From behind: most of what is looked at need not be.
-    const size_t last = bytes.substr(at, kUnwrittenBytes).find_last_not_of('\0');
-    if (last == bytes.npos) return true;
-    at += last + 1;
-  }
-  return false;
-}
 
 // What may be read to find one: what records contain may look like batches, and begin anywhere.
 constexpr size_t kReadMost = 64 << 20;
@@ -54,13 +30,6 @@ bool IsWholeAt(std::string_view bytes, Offset least, size_t& left) {
   if (header->base_offset - least > kOffsetsMax || header->size() > left) return false;
   left -= header->size();
   return records::ParseBatch(bytes).has_value();
-}
-
-// An offset that begins near the end of a sector may have lost just its high bytes.
-bool LacksHighBytes(Offset found, Offset expected, uint64_t position) {
-  const size_t in_sector = kUnwrittenBytes - position % kUnwrittenBytes;
-  if (found == expected || in_sector >= sizeof(int64_t)) return false;
-  return found.value() == (expected.value() & (INT64_MAX >> (8 * in_sector - 1)));
 }
 
 // The batch at the front of `bytes` is whole and out of place. It is corrupt if the next one begins
@@ -142,15 +111,6 @@ std::optional<WholeBatch> Behind(std::string_view bytes, uint64_t position, Offs
     return behind && behind->offset > least ? behind : std::nullopt;
   }
   return std::nullopt;
-}
-
-// Whether the batch of `size` bytes at the front of `bytes` may have lost its end.
-bool LacksLastSector(std::string_view bytes, size_t size, uint64_t position) {
-  const size_t in_sector = std::min<size_t>(size, ((position + size - 1) % kUnwrittenBytes) + 1);
-  if (bytes.substr(size - in_sector, in_sector).find_first_not_of('\0') == bytes.npos) return true;
-  // The zeros may begin within that sector, if they go on behind the batch.
-  return size < bytes.size() && bytes[size - 1] == '\0' &&
-         LacksFirstSector(bytes.substr(size), position + size);
 }
 
 // The end of the batch at the front of `bytes`, if it fails its checksum although all of it has
