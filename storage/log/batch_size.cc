@@ -1,11 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/log/batch_size.h"
 
+#include <string>
+
 #include "common/codec/crc32c.h"
 #include "common/codec/reader.h"
+#include "common/codec/writer.h"
 #include "common/records/batch.h"
+#include "common/records/record_scanner.h"
 
 namespace weir::log {
+namespace {
+
+// The header that `batch` would have if it were all of one batch.
+Answer<records::BatchHeader> HeaderOfAll(std::string_view batch) {
+  std::string front(batch.substr(0, sizeof(Offset)));
+  codec::Writer(&front).Fixed(static_cast<uint32_t>(batch.size() - records::kLengthCountsFrom));
+  front += batch.substr(front.size(), records::kHeaderBytes - front.size());
+  front[records::kStampedBytes] = records::kMagic;
+  return records::ParseHeader(front);
+}
+
+// A producer can choose a value so that a part of its batch has the checksum of the whole. The
+// leader has verified that the records fill the batch, so they cannot also fill that part.
+bool IsFilledWithRecords(std::string_view batch) {
+  const auto header = HeaderOfAll(batch);
+  if (!header) return false;
+  records::RecordScanner scanner(*header, batch);
+  while (scanner.Next()) {
+  }
+  return !scanner.error();
+}
+
+}  // namespace
 
 uint64_t StatedSize(std::string_view header) {
   codec::Reader length(header.substr(sizeof(Offset)));
@@ -14,14 +41,21 @@ uint64_t StatedSize(std::string_view header) {
 
 std::optional<uint64_t> CheckedSize(std::string_view bytes) {
   const auto checksum = codec::Reader(bytes.substr(records::kChecksumAt)).Fixed<uint32_t>();
-  uint32_t sum = 0;
   size_t summed = records::kChecksumCoversFrom;
+  const uint64_t stated = StatedSize(bytes);
+  if (stated >= records::kHeaderBytes && stated <= bytes.size() &&
+      codec::Crc32c(bytes.substr(summed, stated - summed)) == checksum) {
+    return stated;
+  }
+  uint32_t sum = 0;
   for (size_t size = records::kHeaderBytes; size <= bytes.size(); ++size) {
     const size_t magic_at = size + records::kStampedBytes;
     if (magic_at < bytes.size() && bytes[magic_at] != records::kMagic) continue;
     sum = codec::Crc32c(bytes.substr(summed, size - summed), sum);
     summed = size;
-    if (sum == checksum) return size;
+    if (sum != checksum) continue;
+    // Each attempt may decompress the batch, so there is only one.
+    return IsFilledWithRecords(bytes.substr(0, size)) ? std::optional(size) : std::nullopt;
   }
   return std::nullopt;
 }
