@@ -60,4 +60,16 @@ std::optional<uint64_t> CheckedSize(std::string_view bytes) {
   return std::nullopt;
 }
 
+bool HasAllRecords(std::string_view bytes) {
+  const auto header = HeaderOfAll(bytes);
+  if (!header || header->compression() != records::Compression::kNone) return false;
+  records::RecordScanner scanner(*header, bytes, records::RecordScanner::OffsetDeltas::kUnchecked);
+  for (int32_t left = header->count; left > 0; --left) {
+    if (!scanner.Next()) return false;
+  }
+  while (!scanner.NextBodyPiece().empty()) {
+  }
+  return !scanner.error();
+}
+
 }  // namespace weir::log

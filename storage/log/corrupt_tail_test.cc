@@ -116,6 +116,16 @@ TEST(CorruptTail, KeepsCorruptBatchesBeforeATornOne) {
   EXPECT_EQ(t.Values().size(), size_t{CrashedLog::kEnd - 2});
 }
 
+TEST(CorruptTail, KeepsTheBatchesBehindACorruptOneAndACorruptEpoch) {
+  CrashedLog t(/*compacted=*/false);
+  t.Flip(3, 8 * records::kHeaderBytes);
+  t.Flip(4, (8 * records::kLengthCountsFrom) + 8);
+  t.Open();
+  ASSERT_EQ(t.log->end(), Offset(CrashedLog::kEnd));
+  t.Repair();
+  t.ExpectIntact();
+}
+
 TEST(CorruptTail, ALastBatchThatLacksASectorIsATornTail) {
   constexpr size_t kSectorBytes = 512;
   for (size_t sector = 0; sector < 4; ++sector) {

@@ -25,6 +25,15 @@ std::string ForeignBatches(int64_t first) {
   return Stamped(BatchOf("foreign"), first) + Stamped(BatchOf("foreign"), first + 1);
 }
 
+// Four records. The last one's header ends the batch, with no byte behind `value`.
+Bytes EndingWith(const std::string& value) {
+  records::BatchBuilder builder;
+  for (int i = 0; i < 3; ++i) builder.Add({0}, std::nullopt, "own");
+  const std::vector<records::Header> headers = {{"original", value}};
+  builder.Add({0}, std::nullopt, "own", headers);
+  return builder.Build();
+}
+
 // Eight batches, of which `outer` is the one at `index`.
 class HostLog : public LogFixture {
  public:
@@ -84,6 +93,109 @@ class HostLog : public LogFixture {
   std::vector<int64_t> offsets;
   std::vector<size_t> positions;
 };
+
+TEST(OverwrittenHeader, IsFollowedByTheBatchesThatEndTheFile) {
+  for (const int64_t first : {4, 7, 100}) {
+    for (const Bytes& outer : {BatchOf(ForeignBatches(first)), EndingWith(ForeignBatches(first))}) {
+      SCOPED_TRACE(testing::Message() << first << " in " << outer.size() << " bytes");
+      HostLog t(3, outer);
+      t.Kill();
+      t.OverwriteHeader(3);
+      t.Open();
+      ASSERT_EQ(t.Served(), "+++-++++");
+      t.RepairWith(3, 4);
+      EXPECT_EQ(t.Served(), "++++++++");
+    }
+  }
+}
+
+TEST(OverwrittenHeader, IsFollowedByTheBatchesBeforeATornOne) {
+  HostLog t(3, BatchOf(ForeignBatches(4)));
+  t.Kill();
+  t.OverwriteHeader(3);
+  t.File().pop_back();
+  t.Open();
+  EXPECT_EQ(t.Served(), "+++-+++-");
+  EXPECT_EQ(t.log->end(), Offset(7));
+}
+
+TEST(OverwrittenHeader, IsFollowedByMoreBatchesThanOneSearchReads) {
+  HostLog t(3, BatchOf(ForeignBatches(4)));
+  const Bytes large = BatchOf(std::string(900'000, 'a') + ForeignBatches(100));
+  t.Kill();
+  for (int i = 0; i < 12; ++i) t.File() += Stamped(large, 8 + i);
+  t.OverwriteHeader(3);
+  t.Open();
+  EXPECT_EQ(t.Served(), "+++-++++");
+  EXPECT_EQ(t.log->end(), Offset(20));
+}
+
+TEST(OverwrittenHeader, OfTheLastBatchLeavesTheBatchesInItUnreadable) {
+  HostLog t(7, BatchOf(ForeignBatches(8)));
+  t.Kill();
+  t.OverwriteHeader(7);
+  // The second recovery must not find the file cut to the end of those batches.
+  for (int round = 0; round < 2; ++round) {
+    t.Open();
+    EXPECT_EQ(t.Served(), "+++++++-");
+    EXPECT_FALSE(t.Read(8, t.log->end().value()));
+    t.Kill();
+  }
+}
+
+TEST(OverwrittenHeader, KeepsBatchesThatItCannotVerifyForTheRepair) {
+  HostLog t(0, BatchOf("own"));
+  t.Kill();
+  for (const size_t batch : {3U, 7U}) t.OverwriteHeader(batch);
+  t.Open();
+  EXPECT_EQ(t.Served(), "+++-----");
+  ASSERT_EQ(t.log->end(), Offset(7));
+  t.RepairWith(3, 7);
+  EXPECT_EQ(t.Served(), "+++++++-");
+}
+
+TEST(OverwrittenHeader, DoesNotMistakeTheBatchesInATornOneForTheEnd) {
+  HostLog t(7, BatchOf(ForeignBatches(5)));
+  t.Kill();
+  t.OverwriteHeader(3);
+  t.File().resize(t.File().size() - 2);
+  t.Open();
+  EXPECT_EQ(t.Served().find('!'), std::string::npos);
+  ASSERT_EQ(t.log->end(), Offset(7));
+}
+
+TEST(OverwrittenHeader, IsPassedByTheSizeInTheJournal) {
+  HostLog t(3, BatchOf(ForeignBatches(4)), Flush::kJournal);
+  t.Kill();
+  t.OverwriteHeader(3);
+  t.File() += Stamped(BatchOf("not journaled"), 8) + "torn";
+  t.Open();
+  EXPECT_EQ(t.Served().substr(4), "++++");
+  EXPECT_EQ(t.log->end(), Offset(9));
+}
+
+TEST(OverwrittenBytes, CostOnlyTheBatchesThatTheyTouch) {
+  const Bytes outer = BatchOf(ForeignBatches(4));
+  for (size_t from = 0; from < outer.size() && !HasFailure(); ++from) {
+    for (const size_t count : {2U, 9U, 70U}) {
+      HostLog t(3, outer);
+      t.Kill();
+      t.File().replace(t.positions[3] + from, count, count, '\xa5');
+      t.Open();
+      EXPECT_EQ(t.Served(), from + count > outer.size() ? "+++--+++" : "+++-++++")
+          << count << " bytes from " << from;
+    }
+  }
+}
+
+TEST(CorruptLength, BeyondTheFileIsNoTornTailIfTheRecordsEndBefore) {
+  HostLog t(3, BatchOf(ForeignBatches(4)));
+  t.Kill();
+  t.File()[t.positions[3] + sizeof(int64_t) + 1] ^= 1;
+  t.File()[t.positions[4] - 10] ^= 1;
+  t.Open();
+  EXPECT_EQ(t.Served(), "+++-++++");
+}
 
 // A batch whose bytes before `inner` have the checksum of the whole. A CRC is linear in the four
 // bytes that end the value, so Gaussian elimination finds them.

@@ -53,6 +53,15 @@ bool Restores(const journal::Tail& journaled, Offset from, uint64_t bytes) {
   return restored >= bytes;
 }
 
+// The sizes of the journal's batches from `from` on. It is empty if the journal begins later.
+std::vector<uint32_t> SizesFrom(const journal::Tail& journaled, Offset from) {
+  std::vector<uint32_t> sizes;
+  auto extent = std::ranges::upper_bound(journaled, from, {}, &journal::Extent::end);
+  if (extent == journaled.end() || extent->base > from) return sizes;
+  for (; extent != journaled.end(); ++extent) sizes.push_back(extent->length);
+  return sizes;
+}
+
 // Whether the journal has another batch than this one behind `end`. Its checksums cover the header.
 bool Contradicts(const journal::Tail& journaled, Offset end, const BatchHeader& header) {
   const auto extent = std::ranges::upper_bound(journaled, end, {}, &journal::Extent::end);
@@ -98,7 +107,7 @@ class Recovery {
   host::Task<Result<ScanEnd>> ScanOn(FilePointer records, uint64_t size, SegmentPointer segment);
   // Passes over what is damaged, for as long as it can be told from a torn tail.
   host::Task<Result<ScanEnd>> PassRot(FilePointer records, uint64_t size, SegmentPointer segment,
-                                      ScanEnd end, bool is_last);
+                                      ScanEnd end, Offset next);
   // Why the batch cannot come next above the recovery point; empty where it can.
   std::string WhyNotNext(const BatchHeader& header, const Segment& segment) const;
   void Take(const BatchHeader& header, std::string_view batch, Segment& segment);
@@ -443,7 +452,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
   }
   const size_t known_damages = found_.damages.size();
   auto end = co_await ScanGrown(*records, *size, segment);
-  if (end) end = co_await PassRot(*records, *size, segment, std::move(*end), is_last);
+  if (end) end = co_await PassRot(*records, *size, segment, std::move(*end), next);
   if (!end) co_return std::unexpected(end.error());
   CountScanned(*size - clean_bytes);
   const bool is_new = !folder_.Listed(base);
@@ -500,15 +509,21 @@ host::Task<Result<ScanEnd>> Recovery::ScanOn(FilePointer records, uint64_t size,
 }
 
 host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size,
-                                              SegmentPointer segment, ScanEnd end, bool is_last) {
+                                              SegmentPointer segment, ScanEnd end, Offset next) {
+  const bool is_last = next == Offset::Max();
+  // Kafka's indexes have 32 bits for an offset.
+  const Offset most = std::min(next, segment->base() + (int64_t{1} << 31));
   const std::string path = RecordsPath(segment->base());
   SegmentFold& fold = segment->file.fold;
   while (!end.fault.empty()) {
     if (is_last && Restores(journaled_, found_.end, size - end.position)) break;
-    auto behind =
-        co_await BehindRot(records, path, end.position, size, found_.end, &found_.tail_index);
+    BrokenBatch broken{end.position, size, found_.end, most, SizesFrom(journaled_, found_.end)};
+    auto behind = co_await BehindRot(records, path, std::move(broken), &found_.tail_index);
     if (!behind) co_return std::unexpected(behind.error());
-    if (!*behind || (!(*behind)->is_followed && Restores(journaled_, found_.end, 1))) break;
+    if (!*behind) break;
+    const bool is_journaled =
+        Restores(journaled_, found_.end, 1) && journaled_.back().end >= (*behind)->offset;
+    if (!(*behind)->is_followed && is_journaled) break;
     Damage damage = DamageAt(path, end.position, found_.end, (*behind)->offset, end.fault);
     damage.bytes = (*behind)->position - end.position;
     const SegmentFold fold_before = fold;

@@ -13,25 +13,6 @@ namespace {
 
 using records::kHeaderBytes;
 
-// What is looked through for a whole batch: a few times the largest that most topics take.
-constexpr uint64_t kReach = 8 << 20;
-
-// What may be read to find one: what records contain may look like batches, and begin anywhere.
-constexpr size_t kReadMost = 64 << 20;
-
-// Whether the batch at the front of `bytes` is whole and may follow. No more is read for it than
-// `left`, from which that goes.
-bool IsWholeAt(std::string_view bytes, Offset least, size_t& left) {
-  if (bytes.size() < kHeaderBytes) return false;
-  auto header = records::ParseHeader(bytes);
-  if (!header || header->base_offset <= least || bytes.size() < header->size()) return false;
-  // No batch spans more offsets than that, and it is what the batches before it lost.
-  constexpr int64_t kOffsetsMax = int64_t{1} << 31;
-  if (header->base_offset - least > kOffsetsMax || header->size() > left) return false;
-  left -= header->size();
-  return records::ParseBatch(bytes).has_value();
-}
-
 // The batch at the front of `bytes` is whole and out of place. It is corrupt if the next one begins
 // where it should have ended. Otherwise it is what a crash may leave of a log that was cut.
 std::optional<WholeBatch> BehindMisplaced(std::string_view bytes, records::BatchHeader header,
@@ -49,15 +30,6 @@ std::optional<WholeBatch> BehindMisplaced(std::string_view bytes, records::Batch
   }
   if (!next || next->base_offset != behind.offset) return std::nullopt;
   return behind;
-}
-
-// Where the search for an intact batch begins, if the checksum does not show the corrupt one's
-// size. The length of an invalid header counts only if a header or the end of the file confirms it.
-size_t SearchStart(std::string_view bytes) {
-  const uint64_t size = StatedSize(bytes);
-  const bool is_confirmed =
-      size == bytes.size() || (size < bytes.size() && records::ParseHeader(bytes.substr(size)));
-  return is_confirmed || records::ParseHeader(bytes) ? size : 1;
 }
 
 // Where the batch behind `header` begins, if the one before `header` ends at `end`.
@@ -86,31 +58,69 @@ std::optional<WholeBatch> FirstInPlace(std::string_view bytes, size_t position,
   return std::nullopt;
 }
 
-// As BehindRot, with the result's position in `bytes`.
-std::optional<WholeBatch> Behind(std::string_view bytes, uint64_t position, Offset least,
-                                 const TailIndex& index) {
-  if (bytes.size() < kHeaderBytes || LacksFirstSector(bytes, position)) return std::nullopt;
-  const auto header = records::ParseHeader(bytes.substr(0, kHeaderBytes));
-  if (header && records::ParseBatch(bytes)) {
-    if (LacksHighBytes(header->base_offset, least, position)) return std::nullopt;
-    return BehindMisplaced(bytes, *header, least, index.epochs);
-  }
-  constexpr size_t kMagicAt = 16;
-  size_t left = kReadMost;
-  const std::optional<uint64_t> checked = CheckedSize(bytes);
-  for (size_t at = checked.value_or(SearchStart(bytes)); at + kHeaderBytes <= bytes.size(); ++at) {
-    if (bytes[at + kMagicAt] != records::kMagic) continue;
-    if (!IsWholeAt(bytes.substr(at), least, left)) continue;
-    const bool has_checksum = checked == at;
-    if (!has_checksum && HasUnwritten(bytes.substr(0, at))) break;
-    std::optional<Offset> expected;
-    if (header && (has_checksum || at == header->size())) {
-      expected = BaseBehind(*header, least, index.gaps);
+// Two fields of a header say how many offsets its batch has, so they are believed if they agree.
+OffsetBounds BoundsBehind(std::string_view bytes, const BrokenBatch& broken) {
+  const auto header = records::ParseHeader(bytes);
+  const int64_t offsets = header && records::CheckCounts(*header) ? header->count : 1;
+  return {broken.least + offsets, broken.most};
+}
+
+// The size of a batch that fails its checksum, if its length can be believed.
+std::optional<uint64_t> UncheckedSize(std::string_view bytes) {
+  const uint64_t size = StatedSize(bytes);
+  // Corruption that runs from the length into the rest of the batch overwrites the magic too.
+  if (size < kHeaderBytes || bytes[records::kStampedBytes] != records::kMagic) return std::nullopt;
+  if (size == bytes.size()) return size;
+  if (size < bytes.size() && records::ParseHeader(bytes.substr(size))) return size;
+  const bool is_too_long = size > kHeaderBytes && HasAllRecords(bytes.substr(0, size - 1));
+  return records::ParseHeader(bytes) && !is_too_long ? std::optional(size) : std::nullopt;
+}
+
+// Where the sizes of adjacent corrupt batches lead.
+struct Passed {
+  enum class End { kIntactBatch, kUnknownSize, kIncompleteBatch, kUnwrittenSector };
+
+  End end = End::kIncompleteBatch;
+  size_t position = 0;
+  int batches = 0;
+};
+
+// The first batch is passed even if it is intact, because the log has rejected it.
+Passed PassCorrupt(std::string_view bytes, const BrokenBatch& broken, OffsetBounds bounds,
+                   const TailIndex& index) {
+  using enum Passed::End;
+  auto journaled = broken.journaled_sizes.begin();
+  size_t at = 0;
+  for (int batches = 0;; ++batches) {
+    const std::string_view rest = bytes.substr(at);
+    if (rest.size() < kHeaderBytes) return {kIncompleteBatch, at, batches};
+    if (LacksFirstSector(rest, broken.position + at)) return {kUnwrittenSector};
+    const auto batch = records::ParseBatch(rest);
+    if (at > 0 && batch && bounds.Contains(*batch) && !index.HasOtherEpoch(*batch)) {
+      return {kIntactBatch, at, batches};
     }
-    const std::optional<WholeBatch> behind = FirstInPlace(bytes, at, expected, index.gaps);
-    return behind && behind->offset > least ? behind : std::nullopt;
+    const bool is_journaled = journaled != broken.journaled_sizes.end();
+    std::optional<uint64_t> size = is_journaled ? *journaled++ : UncheckedSize(rest);
+    const std::optional<uint64_t> checked =
+        CheckedSize(is_journaled && !batch ? rest.substr(0, std::max(*size, kHeaderBytes)) : rest);
+    if (checked) size = checked;
+    if (!size) return {kUnknownSize, at, batches};
+    if (*size > rest.size()) return {kIncompleteBatch, at, batches};
+    // An unwritten sector may have begun in the previous batch.
+    const size_t from = at - std::min(at, kUnwrittenBytes);
+    at += *size;
+    if (!checked && HasUnwritten(bytes.substr(from, at - from))) return {kUnwrittenSector};
   }
-  return std::nullopt;
+}
+
+// The first batch whose offset is confirmed, from the intact one on that `passed` has reached.
+std::optional<WholeBatch> BehindCorrupt(std::string_view bytes, const Passed& passed, Offset least,
+                                        const OffsetGaps& gaps) {
+  const auto header = records::ParseHeader(bytes);
+  std::optional<Offset> expected;
+  if (header && passed.batches == 1) expected = BaseBehind(*header, least, gaps);
+  const std::optional<WholeBatch> behind = FirstInPlace(bytes, passed.position, expected, gaps);
+  return behind && behind->offset > least ? behind : std::nullopt;
 }
 
 // The end of the batch at the front of `bytes`, if it fails its checksum although all of it has
@@ -135,15 +145,37 @@ std::optional<WholeBatch> EndOfUnfollowed(std::string_view bytes, uint64_t posit
 }  // namespace
 
 host::Task<Result<std::optional<RotEnd>>> BehindRot(FilePointer file, std::string path,
-                                                    uint64_t position, uint64_t size, Offset least,
-                                                    const TailIndex* index) {
-  auto read = co_await ReadFile(file, position, std::min(kReach, size - position));
+                                                    BrokenBatch broken, const TailIndex* index) {
+  using enum Passed::End;
+  const uint64_t position = broken.position;
+  auto read =
+      co_await ReadFile(file, position, std::min(kSearchBytes, broken.file_size - position));
   if (!read) co_return std::unexpected(read.error().While("reading " + path));
-  std::optional<WholeBatch> behind = Behind(read->view(), position, least, *index);
-  const bool is_followed = behind.has_value();
-  if (!behind) behind = EndOfUnfollowed(read->view(), position, least, *index);
-  if (!behind) co_return std::nullopt;
-  co_return RotEnd{{position + behind->position, behind->offset}, is_followed};
+  const std::string_view bytes = read->view();
+  if (bytes.size() < kHeaderBytes || LacksFirstSector(bytes, position)) co_return std::nullopt;
+  const Offset least = broken.least;
+  const auto whole = records::ParseBatch(bytes);
+  if (whole && LacksHighBytes(whole->base_offset, least, position)) co_return std::nullopt;
+  const OffsetBounds bounds = BoundsBehind(bytes, broken);
+  const Passed passed = PassCorrupt(bytes, broken, bounds, *index);
+  std::optional<WholeBatch> behind;
+  if (whole) behind = BehindMisplaced(bytes, *whole, least, index->epochs);
+  // An intact batch can be out of place without any corruption, if the tail index is outdated.
+  const bool has_corrupt = passed.batches > (whole ? 1 : 0);
+  if (!behind && has_corrupt && passed.end == kIntactBatch) {
+    behind = BehindCorrupt(bytes, passed, least, index->gaps);
+  }
+  if (behind) co_return RotEnd{{position + behind->position, behind->offset}};
+  const std::optional<WholeBatch> alone = EndOfUnfollowed(bytes, position, least, *index);
+  // Next to corruption, a batch may only seem to be torn because its length is corrupt too.
+  const bool seems_torn = passed.end == kIncompleteBatch && has_corrupt && !whole && !alone;
+  if (passed.end == kUnknownSize || seems_torn) {
+    const BatchSearch search{position, passed.position + 1, broken.file_size, bounds, seems_torn};
+    auto found = co_await SearchBatches(file, path, search, index);
+    if (!found || *found) co_return found;
+  }
+  if (!alone) co_return std::nullopt;
+  co_return RotEnd{{position + alone->position, alone->offset}, false};
 }
 
 }  // namespace weir::log

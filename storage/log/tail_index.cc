@@ -46,10 +46,13 @@ void OffsetGaps::DropBefore(Offset start) {
 }
 
 bool TailIndex::Contradicts(Offset end, const records::BatchHeader& header) const {
-  // The epochs begin at the log start, which may divide the first batch.
-  const std::optional<LeaderEpoch> epoch = epochs.EpochAt(header.last_offset());
   return gaps.BaseAfter(end).value_or(header.base_offset) != header.base_offset ||
-         epoch.value_or(header.leader_epoch) != header.leader_epoch;
+         HasOtherEpoch(header);
+}
+
+bool TailIndex::HasOtherEpoch(const records::BatchHeader& header) const {
+  // The epochs begin at the log start, which may divide the first batch.
+  return epochs.EpochAt(header.last_offset()).value_or(header.leader_epoch) != header.leader_epoch;
 }
 
 void TailIndex::CopyEpochs(Offset from, Offset to, LeaderEpochs& history) const {

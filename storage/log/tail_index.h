@@ -57,6 +57,7 @@ struct TailIndex {
 
   // Whether this cannot be the header of the batch whose predecessor ends at `end`.
   bool Contradicts(Offset end, const records::BatchHeader& header) const;
+  bool HasOtherEpoch(const records::BatchHeader& header) const;
 
   // Adds the epochs that begin in the corrupt range [from, to), at which `history` ends. A leader
   // tells its followers where each epoch ends, also before its own log is repaired.

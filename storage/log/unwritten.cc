@@ -11,8 +11,6 @@ namespace {
 
 using records::kHeaderBytes;
 
-// A sector that was never written; records have such runs too, which then count as torn.
-constexpr size_t kUnwrittenBytes = 512;
 // A sector is written whole or not at all, so fewer zeros before an intact batch are data. Only the
 // high bytes of that batch's offset, which are zeros anyway, can share an unwritten sector.
 constexpr size_t kUnwrittenAtEnd = kUnwrittenBytes - sizeof(int64_t);

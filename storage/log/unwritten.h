@@ -10,6 +10,9 @@
 
 namespace weir::log {
 
+// A sector that was never written; records have such runs too, which then count as torn.
+inline constexpr size_t kUnwrittenBytes = 512;
+
 bool HasUnwritten(std::string_view bytes);
 
 bool LacksFirstSector(std::string_view bytes, uint64_t position);
