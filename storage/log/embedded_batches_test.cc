@@ -197,6 +197,23 @@ TEST(CorruptLength, BeyondTheFileIsNoTornTailIfTheRecordsEndBefore) {
   EXPECT_EQ(t.Served(), "+++-++++");
 }
 
+TEST(CorruptLength, DoesNotLeadToBatchesWithinTheOffsetsOfItsOwn) {
+  const std::string foreign = ForeignBatches(5);
+  for (const bool is_clean : {false, true}) {
+    HostLog t(3, EndingWith(foreign));
+    if (is_clean) t.Close();
+    t.Kill();
+    const size_t length = t.Intact(3, 4).find(foreign) - records::kLengthCountsFrom;
+    t.File()[t.positions[3] + records::kLengthCountsFrom - 2] = static_cast<char>(length >> 8);
+    t.File()[t.positions[3] + records::kLengthCountsFrom - 1] = static_cast<char>(length);
+    t.File()[t.positions[3] + records::kHeaderBytes + 7] ^= 1;
+    t.Open();
+    EXPECT_FALSE(t.Read(3, t.log->end().value()));
+    ASSERT_TRUE(t.Diagnose());
+    EXPECT_EQ(t.Served(), "+++-++++") << is_clean;
+  }
+}
+
 // A batch whose bytes before `inner` have the checksum of the whole. A CRC is linear in the four
 // bytes that end the value, so Gaussian elimination finds them.
 Bytes WithEarlyChecksum(const std::string& inner) {

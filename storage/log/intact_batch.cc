@@ -14,6 +14,8 @@ namespace {
 struct Candidate {
   uint64_t position = 0;
   std::optional<Offset> expected = {};
+  // Whether only that batch's own length leads there, and its count confirms its end offset.
+  bool is_lower_bound = false;
 };
 
 // `following` is the offset at which the next batch begins or the segment ends, if that is known.
@@ -45,7 +47,8 @@ host::Task<Result<Candidate>> After(FilePointer file, uint64_t position, uint64_
   if (!bytes) co_return std::unexpected(bytes.error());
   if (bytes->size() < records::kHeaderBytes) co_return Candidate{limit};
   std::optional<uint64_t> size = CheckedSize(bytes->view());
-  if (!size) {
+  const bool is_checked = size.has_value();
+  if (!is_checked) {
     const auto is_confirmed = co_await LeadsTo(file, position, limit);
     if (!is_confirmed) co_return std::unexpected(is_confirmed.error());
     if (!*is_confirmed) co_return Candidate{limit};
@@ -54,6 +57,7 @@ host::Task<Result<Candidate>> After(FilePointer file, uint64_t position, uint64_
   Candidate behind{position + *size};
   if (const auto header = records::ParseHeader(bytes->view())) {
     behind.expected = header->end_offset();
+    behind.is_lower_bound = !is_checked && records::CheckCounts(*header);
   }
   co_return behind;
 }
@@ -64,11 +68,14 @@ host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
                                                std::shared_ptr<const Indexes> indexes,
                                                uint64_t position, WholeBatch end,
                                                bool may_have_gaps, MayFollow may_follow) {
+  // A batch that begins within the offsets of a corrupt one is inside one of its records.
+  std::optional<Offset> least;
   while (position < end.position) {
     const uint64_t indexed = indexes->offsets.PositionAfter(position).value_or(end.position);
     const auto next = co_await After(file, position, std::min(indexed, end.position));
     if (!next) co_return std::unexpected(next.error());
     position = next->position;
+    if (next->is_lower_bound) least = next->expected;
     auto bytes = co_await ReadFile(file, position, records::kHeaderBytes);
     if (!bytes) co_return std::unexpected(bytes.error());
     const auto header = records::ParseHeader(bytes->view());
@@ -76,6 +83,7 @@ host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
     if (fits) bytes = co_await ReadFile(file, position, header->size() + records::kHeaderBytes);
     if (!bytes) co_return std::unexpected(bytes.error());
     if (!fits || !records::ParseBatch(bytes->view())) continue;
+    if (header->base_offset < least && position != indexed) continue;
     std::optional<Offset> following;
     if (position + header->size() == end.position) {
       following = end.offset;
