@@ -174,6 +174,17 @@ TEST(OverwrittenHeader, IsPassedByTheSizeInTheJournal) {
   EXPECT_EQ(t.log->end(), Offset(9));
 }
 
+TEST(OverwrittenHeader, IsNotRepairedIfTheTrueBatchExceedsItsRange) {
+  HostLog t(7, EndingWith(ForeignBatches(11)));
+  t.Kill();
+  t.OverwriteHeader(7);
+  t.Open();
+  ASSERT_TRUE(t.Diagnose());
+  t.Upkeep(0);
+  EXPECT_FALSE(t.Mend(Bytes::FromString(t.Intact(7, 8))));
+  EXPECT_FALSE(t.log->damages().empty());
+}
+
 TEST(OverwrittenBytes, CostOnlyTheBatchesThatTheyTouch) {
   const Bytes outer = BatchOf(ForeignBatches(4));
   for (size_t from = 0; from < outer.size() && !HasFailure(); ++from) {

@@ -152,6 +152,9 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   auto end = EndOfMending(batches);
   if (!end) co_return std::unexpected(end.error());
   const Damage& damage = log_.damages.first();
+  if (ExceedsRange(batches)) {
+    co_return NotIt("the batches are larger than the corrupt range, so its end is uncertain");
+  }
   const bool fits = FitsInPlace(batches, *end);
   // Whatever the policy is now, either replica may have been compacted. An empty response is no
   // evidence of that by itself.
@@ -177,6 +180,17 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   busy.End();
   recovery_point_.Start();
   co_return mended;
+}
+
+// A log that was never compacted had the original batches. If they need more space than the range
+// has, what follows the range is a part of them, such as batches inside a record.
+bool Mender::ExceedsRange(const Bytes& batches) const {
+  const Damage& damage = log_.damages.first();
+  const SegmentPointer segment = ClosedWith(damage);
+  if (!segment || log_.options.compacted || recovery_point_.has_gaps_marker()) return false;
+  const uint64_t gathered = gathered_ && gathered_->damage == damage ? gathered_->bytes : 0;
+  return gathered + batches.size() > damage.bytes &&
+         damage.position + damage.bytes < segment->bytes();
 }
 
 bool Mender::FitsInPlace(const Bytes& batches, Offset end) const {
