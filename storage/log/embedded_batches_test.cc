@@ -174,15 +174,18 @@ TEST(OverwrittenHeader, IsPassedByTheSizeInTheJournal) {
   EXPECT_EQ(t.log->end(), Offset(9));
 }
 
-TEST(OverwrittenHeader, IsNotRepairedIfTheTrueBatchExceedsItsRange) {
-  HostLog t(7, EndingWith(ForeignBatches(11)));
-  t.Kill();
-  t.OverwriteHeader(7);
-  t.Open();
-  ASSERT_TRUE(t.Diagnose());
-  t.Upkeep(0);
-  EXPECT_FALSE(t.Mend(Bytes::FromString(t.Intact(7, 8))));
-  EXPECT_FALSE(t.log->damages().empty());
+TEST(OverwrittenHeader, IsNotRepairedIfTheTrueBatchContainsWhatFollowsItsRange) {
+  for (const bool compacted : {false, true}) {
+    HostLog t(7, EndingWith(ForeignBatches(11)));
+    t.Kill();
+    t.OverwriteHeader(7);
+    t.options.compacted = compacted;
+    t.Open();
+    ASSERT_TRUE(t.Diagnose());
+    t.Upkeep(0);
+    EXPECT_FALSE(t.Mend(Bytes::FromString(t.Intact(7, 8)))) << compacted;
+    EXPECT_FALSE(t.log->damages().empty()) << compacted;
+  }
 }
 
 TEST(OverwrittenBytes, CostOnlyTheBatchesThatTheyTouch) {

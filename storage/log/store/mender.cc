@@ -141,10 +141,15 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   bool needs_new_indexes = false;
   const SegmentPointer closed = log_.damages.empty() ? nullptr : ClosedWith(log_.damages.first());
   if (closed && !log_.turns.IsOver()) {
+    const Damage damage = log_.damages.first();
     // A file that has vanished since its diagnosis is created again by the write.
     auto loaded = co_await files_.Load(closed);
-    if (!loaded && loaded.error().kind != Error::Kind::kNotFound) co_return loaded;
     needs_new_indexes = loaded && !CoversTimestamps(*closed, batches);
+    // Batches of the range's own size are the ones that were there.
+    if (loaded && damage.bytes > 0 && batches.size() != damage.bytes) {
+      loaded = co_await VerifyEnd(closed, damage, batches);
+    }
+    if (!loaded && loaded.error().kind != Error::Kind::kNotFound) co_return loaded;
   }
   co_await log_.turns.BeforeArranging();
   if (log_.turns.IsOver()) co_return log_.Over();
@@ -152,9 +157,6 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   auto end = EndOfMending(batches);
   if (!end) co_return std::unexpected(end.error());
   const Damage& damage = log_.damages.first();
-  if (ExceedsRange(batches)) {
-    co_return NotIt("the batches are larger than the corrupt range, so its end is uncertain");
-  }
   const bool fits = FitsInPlace(batches, *end);
   // Whatever the policy is now, either replica may have been compacted. An empty response is no
   // evidence of that by itself.
@@ -182,15 +184,16 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   co_return mended;
 }
 
-// A log that was never compacted had the original batches. If they need more space than the range
-// has, what follows the range is a part of them, such as batches inside a record.
-bool Mender::ExceedsRange(const Bytes& batches) const {
-  const Damage& damage = log_.damages.first();
-  const SegmentPointer segment = ClosedWith(damage);
-  if (!segment || log_.options.compacted || recovery_point_.has_gaps_marker()) return false;
-  const uint64_t gathered = gathered_ && gathered_->damage == damage ? gathered_->bytes : 0;
-  return gathered + batches.size() > damage.bytes &&
-         damage.position + damage.bytes < segment->bytes();
+// If the batches contain the one that follows the range, that one is a part of a record.
+host::Task<Result<void>> Mender::VerifyEnd(SegmentPointer segment, Damage damage, Bytes batches) {
+  auto file = co_await files_.Reader(std::move(segment));
+  if (!file) co_return std::unexpected(file.error());
+  auto next = co_await ReadFile(*file, damage.position + damage.bytes, records::kHeaderBytes);
+  if (!next) co_return std::unexpected(next.error());
+  const auto header = records::ParseHeader(next->view());
+  if (!header || !batches.view().contains(next->view())) co_return Result<void>();
+  co_return NotIt("a record contains the batch that follows the corrupt range, at offset " +
+                  std::to_string(header->base_offset.value()) + "; reassign this replica");
 }
 
 bool Mender::FitsInPlace(const Bytes& batches, Offset end) const {
