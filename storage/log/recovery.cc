@@ -11,6 +11,7 @@
 #include "storage/log/folder.h"
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/intact_batch.h"
+#include "storage/log/journal_evidence.h"
 #include "storage/log/offset_gaps.h"
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/rot.h"
@@ -41,32 +42,6 @@ host::Task<Result<void>> WriteAgain(FilePointer file, uint64_t from, uint64_t to
     from += size;
   }
   co_return Result<void>();
-}
-
-// Whether the journal has at least `bytes` of batches from `from` on.
-bool Restores(const journal::Tail& journaled, Offset from, uint64_t bytes) {
-  if (journaled.empty() || journaled.front().base > from) return false;
-  uint64_t restored = 0;
-  for (const journal::Extent& extent : journaled) {
-    if (extent.end > from) restored += extent.length;
-  }
-  return restored >= bytes;
-}
-
-// The sizes of the journal's batches from `from` on. It is empty if the journal begins later.
-std::vector<uint32_t> SizesFrom(const journal::Tail& journaled, Offset from) {
-  std::vector<uint32_t> sizes;
-  auto extent = std::ranges::upper_bound(journaled, from, {}, &journal::Extent::end);
-  if (extent == journaled.end() || extent->base > from) return sizes;
-  for (; extent != journaled.end(); ++extent) sizes.push_back(extent->length);
-  return sizes;
-}
-
-// Whether the journal has another batch than this one behind `end`. Its checksums cover the header.
-bool Contradicts(const journal::Tail& journaled, Offset end, const BatchHeader& header) {
-  const auto extent = std::ranges::upper_bound(journaled, end, {}, &journal::Extent::end);
-  return extent != journaled.end() && extent->base <= end &&
-         (extent->end != header.end_offset() || extent->epoch != header.leader_epoch);
 }
 
 // One folder's recovery; lives in the frame of Recover.
