@@ -2,9 +2,11 @@
 #include "storage/log/batch_size.h"
 
 #include <string>
+#include <utility>
 
 #include "common/codec/crc32c.h"
 #include "common/codec/reader.h"
+#include "common/codec/varint.h"
 #include "common/codec/writer.h"
 #include "common/records/batch.h"
 #include "common/records/record_scanner.h"
@@ -12,19 +14,14 @@
 namespace weir::log {
 namespace {
 
-// The header that `batch` would have if it were all of one batch.
-Answer<records::BatchHeader> HeaderOfAll(std::string_view batch) {
+// A producer can choose a value so that a part of its batch has the checksum of the whole. The
+// leader has verified that the records fill the batch, so they cannot also fill that part.
+bool IsFilledWithRecords(std::string_view batch) {
   std::string front(batch.substr(0, sizeof(Offset)));
   codec::Writer(&front).Fixed(static_cast<uint32_t>(batch.size() - records::kLengthCountsFrom));
   front += batch.substr(front.size(), records::kHeaderBytes - front.size());
   front[records::kStampedBytes] = records::kMagic;
-  return records::ParseHeader(front);
-}
-
-// A producer can choose a value so that a part of its batch has the checksum of the whole. The
-// leader has verified that the records fill the batch, so they cannot also fill that part.
-bool IsFilledWithRecords(std::string_view batch) {
-  const auto header = HeaderOfAll(batch);
+  const auto header = records::ParseHeader(front);
   if (!header) return false;
   records::RecordScanner scanner(*header, batch);
   while (scanner.Next()) {
@@ -42,10 +39,9 @@ uint64_t StatedSize(std::string_view header) {
 std::optional<uint64_t> CheckedSize(std::string_view bytes) {
   const auto checksum = codec::Reader(bytes.substr(records::kChecksumAt)).Fixed<uint32_t>();
   size_t summed = records::kChecksumCoversFrom;
-  const uint64_t stated = StatedSize(bytes);
-  if (stated >= records::kHeaderBytes && stated <= bytes.size() &&
-      codec::Crc32c(bytes.substr(summed, stated - summed)) == checksum) {
-    return stated;
+  for (const uint64_t size : {StatedSize(bytes), SizeByRecords(bytes).value_or(0)}) {
+    if (size < records::kHeaderBytes || size > bytes.size()) continue;
+    if (codec::Crc32c(bytes.substr(summed, size - summed)) == checksum) return size;
   }
   uint32_t sum = 0;
   for (size_t size = records::kHeaderBytes; size <= bytes.size(); ++size) {
@@ -60,16 +56,16 @@ std::optional<uint64_t> CheckedSize(std::string_view bytes) {
   return std::nullopt;
 }
 
-bool HasAllRecords(std::string_view bytes) {
-  const auto header = HeaderOfAll(bytes);
-  if (!header || header->compression() != records::Compression::kNone) return false;
-  records::RecordScanner scanner(*header, bytes, records::RecordScanner::OffsetDeltas::kUnchecked);
+std::optional<uint64_t> SizeByRecords(std::string_view bytes) {
+  const auto header = records::ParseHeader(bytes);
+  if (!header || header->compression() != records::Compression::kNone) return std::nullopt;
+  std::string_view rest = bytes.substr(records::kHeaderBytes);
   for (int32_t left = header->count; left > 0; --left) {
-    if (!scanner.Next()) return false;
+    const std::optional<int32_t> length = codec::TakeVarint(&rest);
+    if (!length || *length <= 0 || std::cmp_greater(*length, rest.size())) return std::nullopt;
+    rest.remove_prefix(static_cast<size_t>(*length));
   }
-  while (!scanner.NextBodyPiece().empty()) {
-  }
-  return !scanner.error();
+  return bytes.size() - rest.size();
 }
 
 }  // namespace weir::log

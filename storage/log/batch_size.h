@@ -16,8 +16,7 @@ uint64_t StatedSize(std::string_view header);
 // whatever its length says.
 std::optional<uint64_t> CheckedSize(std::string_view bytes);
 
-// Whether the records of the batch at the front of `bytes` end within them, by their own lengths.
-// It is false for a compressed batch, whose stream goes on behind its last record.
-bool HasAllRecords(std::string_view bytes);
+// By the lengths of its records, if it is uncompressed and they end within `bytes`.
+std::optional<uint64_t> SizeByRecords(std::string_view bytes);
 
 }  // namespace weir::log

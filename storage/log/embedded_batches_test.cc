@@ -211,6 +211,15 @@ TEST(CorruptLength, BeyondTheFileIsNoTornTailIfTheRecordsEndBefore) {
   EXPECT_EQ(t.Served(), "+++-++++");
 }
 
+TEST(CorruptLength, BeyondTheFileIsNoTornTailBeforeAnOverwrittenHeader) {
+  HostLog t(3, BatchOf(ForeignBatches(4)));
+  t.Kill();
+  t.File()[t.positions[3] + sizeof(int64_t) + 1] ^= 1;
+  t.OverwriteHeader(4);
+  t.Open();
+  EXPECT_EQ(t.Served(), "+++--+++");
+}
+
 TEST(CorruptLength, DoesNotLeadToBatchesWithinTheOffsetsOfItsOwn) {
   const std::string foreign = ForeignBatches(5);
   for (const bool is_clean : {false, true}) {
@@ -225,6 +234,21 @@ TEST(CorruptLength, DoesNotLeadToBatchesWithinTheOffsetsOfItsOwn) {
     EXPECT_FALSE(t.Read(3, t.log->end().value()));
     ASSERT_TRUE(t.Diagnose());
     EXPECT_EQ(t.Served(), "+++-++++") << is_clean;
+  }
+}
+
+// Zeros can shorten the length of a record, so that the records seem to end before the batch.
+TEST(TornBatch, IsTruncatedWhereverItsZerosBegin) {
+  const Bytes outer = BatchOf(ForeignBatches(100) + std::string(1000, 'a'), 2);
+  for (size_t kept = 0; kept + 512 < outer.size() && !HasFailure(); ++kept) {
+    for (const size_t zeros : {size_t{512}, outer.size()}) {
+      HostLog t(7, outer);
+      t.Kill();
+      t.File().replace(t.positions[7] + kept, zeros, zeros, '\0');
+      t.Open();
+      EXPECT_EQ(t.log->end(), Offset(7)) << kept;
+      EXPECT_TRUE(t.log->damages().empty()) << kept;
+    }
   }
 }
 

@@ -65,15 +65,17 @@ OffsetBounds BoundsBehind(std::string_view bytes, const BrokenBatch& broken) {
   return {broken.least + offsets, broken.most};
 }
 
-// The size of a batch that fails its checksum, if its length can be believed.
+// The size of a batch that fails its checksum, by its length or else by those of its records.
 std::optional<uint64_t> UncheckedSize(std::string_view bytes) {
   const uint64_t size = StatedSize(bytes);
   // Corruption that runs from the length into the rest of the batch overwrites the magic too.
   if (size < kHeaderBytes || bytes[records::kStampedBytes] != records::kMagic) return std::nullopt;
-  if (size == bytes.size()) return size;
-  if (size < bytes.size() && records::ParseHeader(bytes.substr(size))) return size;
-  const bool is_too_long = size > kHeaderBytes && HasAllRecords(bytes.substr(0, size - 1));
-  return records::ParseHeader(bytes) && !is_too_long ? std::optional(size) : std::nullopt;
+  const auto is_followed = [&](uint64_t at) {
+    return at < bytes.size() && records::ParseHeader(bytes.substr(at));
+  };
+  if (size == bytes.size() || is_followed(size)) return size;
+  if (const auto counted = SizeByRecords(bytes); counted && is_followed(*counted)) return counted;
+  return records::ParseHeader(bytes) ? std::optional(size) : std::nullopt;
 }
 
 // Where the sizes of adjacent corrupt batches lead.
