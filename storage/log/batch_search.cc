@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "common/codec/reader.h"
+#include "storage/log/batch_size.h"
 #include "storage/log/scan.h"
 #include "storage/log/unwritten.h"
 
@@ -28,7 +30,8 @@ class Sequences {
     Take(header);
     return true;
   }
-  bool IsNext(std::string_view bytes) const { return HasNext(end_, bytes); }
+  // Whether `bytes`, which follow the current sequence, are what a crash left of its next batch.
+  bool IsTornAt(std::string_view bytes) const;
   uint64_t size() const { return size_; }
   Offset highest() const { return highest_; }
 
@@ -67,6 +70,14 @@ std::optional<BatchHeader> Sequences::IntactAt(std::string_view bytes) {
   return records::ParseBatch(bytes) ? std::optional(*header) : std::nullopt;
 }
 
+bool Sequences::IsTornAt(std::string_view bytes) const {
+  if (HasNext(end_, bytes)) return !CheckedSize(bytes);
+  const size_t written = bytes.find_last_not_of('\0') + 1;
+  if (bytes.size() < sizeof(Offset) || written >= kHeaderBytes) return false;
+  return written == 0 ||
+         Offset(codec::Reader(bytes).Fixed<int64_t>()) == index_.gaps.BaseAfter(end_);
+}
+
 std::optional<WholeBatch> Sequences::FindLast(std::string_view bytes, size_t skip) {
   std::optional<WholeBatch> last;
   size_t gap = 0;
@@ -80,7 +91,7 @@ std::optional<WholeBatch> Sequences::FindLast(std::string_view bytes, size_t ski
     last = {at, first->base_offset};
     size_ = 0;
     Take(*first);
-    for (gap = at + size_; IsNext(bytes.substr(gap)); gap = at + size_) {
+    for (gap = at + size_; HasNext(end_, bytes.substr(gap)); gap = at + size_) {
       const BatchHeader next = records::ParseHeader(bytes.substr(gap)).value();
       if (next.size() > bytes.size() - gap) return last;
       Take(next);
@@ -98,27 +109,26 @@ host::Task<Result<std::optional<RotEnd>>> SearchBatches(FilePointer file, std::s
   const uint64_t size = search.file_size;
   Sequences sequences(search.bounds, *index);
   std::optional<RotEnd> found;
-  for (uint64_t position = search.position; position < size; search.skip = 1) {
-    auto bytes = co_await ReadFile(file, position, std::min(kSearchBytes, size - position));
-    if (!bytes) co_return std::unexpected(bytes.error().While("reading " + path));
+  uint64_t position = search.position;
+  auto bytes = co_await ReadFile(file, position, std::min(kSearchBytes, size - position));
+  for (; bytes; search.skip = 1) {
     std::optional<WholeBatch> start = sequences.FindLast(bytes->view(), search.skip);
-    if (!start) break;
+    if (!start) co_return found;
     start->position += position;
     const auto end = co_await Scan(
         file, path, start->position + sequences.size(), size, records::BatchRun::Check::kHeaders,
         [&](const BatchHeader& header, uint64_t) { return sequences.Extend(header) ? "" : "end"; });
     if (!end) co_return std::unexpected(end.error());
     position = end->position;
-    bytes = co_await ReadFile(file, position, kHeaderBytes);
-    if (!bytes) co_return std::unexpected(bytes.error().While("reading " + path));
-    const bool is_torn = sequences.IsNext(bytes->view());
+    bytes = co_await ReadFile(file, position, std::min(kSearchBytes, size - position));
+    const bool is_torn = bytes && sequences.IsTornAt(bytes->view());
     // Of two sequences that both seem to end the file, either may be inside a record. The range
     // then takes all bytes, because a truncation would make the last sequence end the file.
     const bool is_verified = (position == size || is_torn) && !search.is_within_torn;
     found = is_verified ? RotEnd{*start} : RotEnd{{size, sequences.highest()}, false};
     search.is_within_torn |= is_torn;
   }
-  co_return found;
+  co_return std::unexpected(bytes.error().While("reading " + path));
 }
 
 }  // namespace weir::log

@@ -119,6 +119,29 @@ TEST(OverwrittenHeader, IsFollowedByTheBatchesBeforeATornOne) {
   EXPECT_EQ(t.log->end(), Offset(7));
 }
 
+TEST(OverwrittenHeader, IsFollowedByTheBatchesBeforeAnIncompleteHeader) {
+  for (size_t kept = sizeof(int64_t); kept < records::kHeaderBytes && !HasFailure(); ++kept) {
+    for (const size_t zeros : {0U, 4096U}) {
+      HostLog t(3, BatchOf(ForeignBatches(4)));
+      t.Kill();
+      t.OverwriteHeader(3);
+      t.File().resize(t.positions[7] + kept - (zeros > 0 ? sizeof(int64_t) : 0));
+      t.File().append(zeros, '\0');
+      t.Open();
+      EXPECT_EQ(t.Served(), "+++-+++-") << kept << " bytes and " << zeros << " zeros";
+    }
+  }
+}
+
+TEST(OverwrittenHeader, HidesNothingBehindALaterCorruptLength) {
+  HostLog t(1, BatchOf(ForeignBatches(2)));
+  t.Kill();
+  t.OverwriteHeader(1);
+  t.File()[t.positions[4] + sizeof(int64_t) + 1] ^= 1;
+  t.Open();
+  EXPECT_EQ(t.Served(), "+----+++");
+}
+
 TEST(OverwrittenHeader, IsFollowedByMoreBatchesThanOneSearchReads) {
   HostLog t(3, BatchOf(ForeignBatches(4)));
   const Bytes large = BatchOf(std::string(900'000, 'a') + ForeignBatches(100));
