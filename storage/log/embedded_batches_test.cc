@@ -260,6 +260,17 @@ TEST(CorruptLength, DoesNotLeadToBatchesWithinTheOffsetsOfItsOwn) {
   }
 }
 
+TEST(CorruptOffset, DoesNotExtendTheRangeOfACorruptBatch) {
+  HostLog t(3, BatchOf("own"));
+  t.Close();
+  t.File()[t.positions[3] + sizeof(int64_t) - 2] ^= 1;
+  t.File()[t.positions[4] - 2] ^= 1;
+  t.Open();
+  EXPECT_FALSE(t.Read(3, t.log->end().value()));
+  ASSERT_TRUE(t.Diagnose());
+  EXPECT_EQ(t.Served(), "+++-++++");
+}
+
 // Zeros can shorten the length of a record, so that the records seem to end before the batch.
 TEST(TornBatch, IsTruncatedWhereverItsZerosBegin) {
   const Bytes outer = BatchOf(ForeignBatches(100) + std::string(1000, 'a'), 2);

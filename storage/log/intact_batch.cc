@@ -14,8 +14,8 @@ namespace {
 struct Candidate {
   uint64_t position = 0;
   std::optional<Offset> expected = {};
-  // Whether only that batch's own length leads there, and its count confirms its end offset.
-  bool is_lower_bound = false;
+  // How many offsets that batch has at least. Two fields of its header must agree on more than one.
+  int64_t offsets = 1;
 };
 
 // `following` is the offset at which the next batch begins or the segment ends, if that is known.
@@ -47,8 +47,7 @@ host::Task<Result<Candidate>> After(FilePointer file, uint64_t position, uint64_
   if (!bytes) co_return std::unexpected(bytes.error());
   if (bytes->size() < records::kHeaderBytes) co_return Candidate{limit};
   std::optional<uint64_t> size = CheckedSize(bytes->view());
-  const bool is_checked = size.has_value();
-  if (!is_checked) {
+  if (!size) {
     const auto is_confirmed = co_await LeadsTo(file, position, limit);
     if (!is_confirmed) co_return std::unexpected(is_confirmed.error());
     if (!*is_confirmed) co_return Candidate{limit};
@@ -57,7 +56,7 @@ host::Task<Result<Candidate>> After(FilePointer file, uint64_t position, uint64_
   Candidate behind{position + *size};
   if (const auto header = records::ParseHeader(bytes->view())) {
     behind.expected = header->end_offset();
-    behind.is_lower_bound = !is_checked && records::CheckCounts(*header);
+    if (records::CheckCounts(*header)) behind.offsets = header->count;
   }
   co_return behind;
 }
@@ -66,16 +65,16 @@ host::Task<Result<Candidate>> After(FilePointer file, uint64_t position, uint64_
 
 host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
                                                std::shared_ptr<const Indexes> indexes,
-                                               uint64_t position, WholeBatch end,
+                                               WholeBatch corrupt, WholeBatch end,
                                                bool may_have_gaps, MayFollow may_follow) {
   // A batch that begins within the offsets of a corrupt one is inside one of its records.
-  std::optional<Offset> least;
-  while (position < end.position) {
+  Offset least = corrupt.offset;
+  for (uint64_t position = corrupt.position; position < end.position;) {
     const uint64_t indexed = indexes->offsets.PositionAfter(position).value_or(end.position);
     const auto next = co_await After(file, position, std::min(indexed, end.position));
     if (!next) co_return std::unexpected(next.error());
+    if (position == corrupt.position) least = least + next->offsets;
     position = next->position;
-    if (next->is_lower_bound) least = next->expected;
     auto bytes = co_await ReadFile(file, position, records::kHeaderBytes);
     if (!bytes) co_return std::unexpected(bytes.error());
     const auto header = records::ParseHeader(bytes->view());
@@ -83,7 +82,7 @@ host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
     if (fits) bytes = co_await ReadFile(file, position, header->size() + records::kHeaderBytes);
     if (!bytes) co_return std::unexpected(bytes.error());
     if (!fits || !records::ParseBatch(bytes->view())) continue;
-    if (header->base_offset < least && position != indexed) continue;
+    if (header->base_offset < least) continue;
     std::optional<Offset> following;
     if (position + header->size() == end.position) {
       following = end.offset;
@@ -111,7 +110,7 @@ host::Task<Result<void>> ScanIntact(FilePointer file, std::string path, Offset b
     return "";
   };
   const auto may_follow = [&](const records::BatchHeader& header, uint64_t position) {
-    return header.base_offset > last.end && judge(header, position).empty();
+    return judge(header, position).empty();
   };
   const auto take = [&](const records::BatchHeader& header, std::string_view batch) {
     last.Take(header);
@@ -123,7 +122,7 @@ host::Task<Result<void>> ScanIntact(FilePointer file, std::string path, Offset b
     if (end->fault.empty()) break;
     auto indexes = co_await scan.load_indexes();
     if (!indexes) co_return std::unexpected(indexes.error());
-    auto intact = co_await NextIntactBatch(file, *indexes, end->position, scan.end,
+    auto intact = co_await NextIntactBatch(file, *indexes, {end->position, last.end}, scan.end,
                                            scan.may_have_gaps, may_follow);
     if (!intact) co_return std::unexpected(intact.error());
     scan.skipped(DamageAt(path, end->position, last.end, intact->offset, end->fault));

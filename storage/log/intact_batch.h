@@ -23,12 +23,12 @@ struct WholeBatch {
 // Judges the offset and the leader epoch of a batch, which its checksum does not cover.
 using MayFollow = std::function<bool(const records::BatchHeader&, uint64_t position)>;
 
-// Follows verified lengths from the corrupt batch at `position`, and else the index. Returns `end`
-// if neither leads to an intact batch. The index or a neighbour must confirm that batch's offset,
-// unless the log `may_have_gaps` and both neighbours allow it.
+// Follows verified lengths from the corrupt batch, which has at least the given offset, and else
+// the index. Returns `end` if neither leads to an intact batch. The index or a neighbour must
+// confirm that batch's offset, unless the log `may_have_gaps` and both neighbours allow it.
 host::Task<Result<WholeBatch>> NextIntactBatch(FilePointer file,
                                                std::shared_ptr<const Indexes> indexes,
-                                               uint64_t position, WholeBatch end,
+                                               WholeBatch corrupt, WholeBatch end,
                                                bool may_have_gaps, MayFollow may_follow);
 
 struct IntactScan {

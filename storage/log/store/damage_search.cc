@@ -201,10 +201,10 @@ host::Task<Result<std::vector<Damage>>> DamageSearch::FindIn(SegmentPointer segm
     const Offset least = scanned->least;
     const auto may_follow = [&](const BatchHeader& header, uint64_t at) {
       const BatchOrder there(*segment, *looked.indexes, at, least, log_.folds.epochs);
-      return header.base_offset > least && there.Judge(header, nullptr).empty();
+      return there.Judge(header, nullptr).empty();
     };
-    auto next = co_await NextIntactBatch(*file, looked.indexes, scanned->position, looked.end,
-                                         recovery_point_.has_gaps_marker(), may_follow);
+    auto next = co_await NextIntactBatch(*file, looked.indexes, {scanned->position, least},
+                                         looked.end, recovery_point_.has_gaps_marker(), may_follow);
     if (!next) co_return std::unexpected(next.error());
     found.push_back({.file = path,
                      .position = scanned->position,
