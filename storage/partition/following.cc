@@ -17,6 +17,16 @@ namespace {
 // What holds a follower back may end otherwise than by time.
 constexpr Duration kLookAgain = std::chrono::milliseconds(500);
 
+// Recovery estimates where a corrupt range at the end of a log ends. The estimate is wrong if one
+// of the leader's batches spans that offset.
+std::optional<Offset> EndBeforeMisjudgedRange(const log::Log& log, const Bytes& batches) {
+  const auto last = std::ranges::find(log.damages(), log.end(), &log::Damage::to);
+  if (last == log.damages().end()) return std::nullopt;
+  const auto first = records::ParseHeader(batches.view());
+  if (!first || first->base_offset >= log.end()) return std::nullopt;
+  return last->from;
+}
+
 }  // namespace
 
 StreamKey Following::KeyFor(NodeId leader) const {
@@ -203,6 +213,11 @@ void Following::OnData(const node::v1::Data& data, Bytes records) {
   const LeaderEpoch epoch(data.leader_epoch());
   const Offset begin(data.offset());
   if (!replica_.rules->TakesData(epoch, data.follow_id(), begin, now)) return;
+  if (const std::optional<Offset> end = EndBeforeMisjudgedRange(*replica_.log, records)) {
+    replica_.rules->LeaderDiverges(epoch, data.follow_id(), {epoch, *end}, replica_.log->epochs(),
+                                   now);
+    return;
+  }
   const auto size = static_cast<int64_t>(records.size());
   Answer<void> appended = replica_.log->AppendAsFollower(std::move(records), epoch);
   if (!appended) {

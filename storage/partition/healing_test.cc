@@ -7,6 +7,7 @@
 #include <string>
 
 #include "common/edge/refusal_status.h"
+#include "common/records/batch_builder.h"
 #include "proto/node/replication.pb.h"
 #include "storage/log/format/names.h"
 #include "storage/partition/cluster_fixture.h"
@@ -186,6 +187,33 @@ TEST_F(CorruptEnd, IsRepairedIfAFollowerHasIt) {
   cluster.Start(2);
   ASSERT_TRUE(IsMended(1, seconds(60)));
   EXPECT_EQ(PartitionCluster::ValuesOf(Bytes::FromString(cluster.LogOf(1))).back(), "last");
+}
+
+// Recovery takes the log end offset from a batch inside the last record.
+TEST_F(Healing, AFollowerTruncatesACorruptRangeThatEndsWithinABatchOfItsLeader) {
+  std::string inner = PartitionCluster::BatchOf("inner").ToString();
+  records::Stamp(inner.data(), Offset(kRecords + 3), cluster.record().leader_epoch);
+  ASSERT_TRUE(cluster.Appended(1, inner, -1));
+  ASSERT_TRUE(cluster.Settle());
+  const auto closed = cluster.node(3).partition.log()->ClosedSegments();
+  const std::string path = "partition/" + log::RecordsName(closed.back().end);
+  cluster.Kill(3);
+  cluster.Fence(3);
+  auto& disk = cluster.process(3).disk();
+  const size_t last = disk.Contents(path).size() - PartitionCluster::BatchOf(inner).size();
+  for (const size_t at : {records::kStampedBytes, records::kChecksumAt}) {
+    disk.CorruptByte(path, last + at);
+  }
+  records::BatchBuilder builder;
+  for (int i = 0; i < 10; ++i) builder.Add({0}, std::nullopt, "later");
+  cluster.node(1).host.strand.Post([&] {
+    cluster.node(1).partition.Append(builder.Build(), 1, seconds(30), [](const auto&) {});
+  });
+  cluster.world().RunFor(seconds(1));
+  cluster.Start(3);
+  ASSERT_TRUE(cluster.Settle());
+  EXPECT_TRUE(IsMended(3));
+  EXPECT_EQ(cluster.LogOf(3), cluster.LogOf(1));
 }
 
 // Records that nobody else has yet, or that are of another leader's log, are not what is lost.
