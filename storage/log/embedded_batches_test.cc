@@ -197,10 +197,8 @@ TEST(OverwrittenHeader, IsPassedByTheSizeInTheJournal) {
   EXPECT_EQ(t.log->end(), Offset(9));
 }
 
-TEST(OverwrittenHeader, IsRepairedTogetherWithTheBatchesThatWereInsideIt) {
-  const std::string later = Stamped(BatchOf("own"), 11) + Stamped(BatchOf("own"), 12);
+TEST(OverwrittenHeader, IsNotRepairedIfTheTrueBatchContainsWhatFollowsItsRange) {
   for (const bool compacted : {false, true}) {
-    SCOPED_TRACE(compacted);
     HostLog t(7, EndingWith(ForeignBatches(11)));
     t.Kill();
     t.OverwriteHeader(7);
@@ -208,12 +206,8 @@ TEST(OverwrittenHeader, IsRepairedTogetherWithTheBatchesThatWereInsideIt) {
     t.Open();
     ASSERT_TRUE(t.Diagnose());
     t.Upkeep(0);
-    ASSERT_TRUE(t.Mend(Bytes::FromString(t.Intact(7, 8))));
-    EXPECT_FALSE(t.Read(12, 13));
-    ASSERT_TRUE(t.Diagnose());
-    ASSERT_TRUE(t.Mend(Bytes::FromString(later)));
-    EXPECT_TRUE(t.log->damages().empty());
-    EXPECT_EQ(t.File(), t.intact + later);
+    EXPECT_FALSE(t.Mend(Bytes::FromString(t.Intact(7, 8)))) << compacted;
+    EXPECT_FALSE(t.log->damages().empty()) << compacted;
   }
 }
 

@@ -21,10 +21,6 @@ std::unexpected<Error> StillWriting() {
   return Fail(Error::Kind::kUnavailable, "an earlier attempt at the repair is still running");
 }
 
-std::unexpected<Error> HasChanged() {
-  return Fail(Error::Kind::kUnavailable, "the log has changed during the repair");
-}
-
 // Of batches that were checked.
 bool HasEveryOffset(const Bytes& batches, Offset next) {
   BatchRun run(batches, BatchRun::Check::kHeaders);
@@ -41,14 +37,6 @@ bool HasTransactionalRecords(const Bytes& batches) {
   while (auto batch = *run.Next()) {
     const records::BatchHeader& header = batch->header;
     if (header.is_transactional() && !header.is_control() && header.count > 0) return true;
-  }
-  return false;
-}
-
-bool RecordsContain(const Bytes& batches, std::string_view bytes) {
-  BatchRun run(batches);
-  while (auto batch = run.Next().value_or(std::nullopt)) {
-    if (batch->bytes.view().substr(records::kHeaderBytes).contains(bytes)) return true;
   }
   return false;
 }
@@ -152,24 +140,20 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   co_await host::Yield(log_.host.strand);
   bool needs_new_indexes = false;
   const SegmentPointer closed = log_.damages.empty() ? nullptr : ClosedWith(log_.damages.first());
-  std::optional<Damage> too_short;
   if (closed && !log_.turns.IsOver()) {
     const Damage damage = log_.damages.first();
     // A file that has vanished since its diagnosis is created again by the write.
     auto loaded = co_await files_.Load(closed);
-    if (!loaded && loaded.error().kind != Error::Kind::kNotFound) co_return loaded;
     needs_new_indexes = loaded && !CoversTimestamps(*closed, batches);
-    const auto contains = co_await ContainSuccessor(batches, closed, damage);
-    if (!contains) co_return std::unexpected(contains.error());
-    if (*contains) too_short = damage;
+    // Batches of the range's own size are the ones that were there.
+    if (loaded && damage.bytes > 0 && batches.size() != damage.bytes) {
+      loaded = co_await VerifyEnd(closed, damage, batches);
+    }
+    if (!loaded && loaded.error().kind != Error::Kind::kNotFound) co_return loaded;
   }
   co_await log_.turns.BeforeArranging();
   if (log_.turns.IsOver()) co_return log_.Over();
   if (is_writing_) co_return StillWriting();
-  if (too_short) {
-    CO_RETURN_IF_ERROR(ExtendToSegmentEnd(*too_short));
-    needs_new_indexes = true;
-  }
   auto end = EndOfMending(batches);
   if (!end) co_return std::unexpected(end.error());
   const Damage& damage = log_.damages.first();
@@ -200,29 +184,16 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   co_return mended;
 }
 
-// If they do, the batch that follows the range is a part of a record, and none of the log's.
-host::Task<Result<bool>> Mender::ContainSuccessor(Bytes batches, SegmentPointer segment,
-                                                  Damage damage) {
-  // Batches of the range's own size are the ones that were there.
-  if (damage.bytes == 0 || batches.size() == damage.bytes) co_return false;
+// If the batches contain the one that follows the range, that one is a part of a record.
+host::Task<Result<void>> Mender::VerifyEnd(SegmentPointer segment, Damage damage, Bytes batches) {
   auto file = co_await files_.Reader(std::move(segment));
-  if (!file && file.error().kind == Error::Kind::kNotFound) co_return false;
   if (!file) co_return std::unexpected(file.error());
   auto next = co_await ReadFile(*file, damage.position + damage.bytes, records::kHeaderBytes);
   if (!next) co_return std::unexpected(next.error());
-  co_return records::ParseHeader(next->view()) && RecordsContain(batches, next->view());
-}
-
-// Nothing says where the log's own batches resume behind this range.
-Result<void> Mender::ExtendToSegmentEnd(const Damage& damage) {
-  const SegmentPointer segment = ClosedWith(damage);
-  if (!segment || log_.damages.empty() || log_.damages.first() != damage) return HasChanged();
-  Damage extended = damage;
-  extended.to = segment->end();
-  extended.bytes = segment->bytes() - damage.position;
-  log_.damages.LookedAt(extended.from, extended.to, {extended});
-  if (gathered_ && gathered_->damage == damage) gathered_->damage = std::move(extended);
-  return {};
+  const auto header = records::ParseHeader(next->view());
+  if (!header || !batches.view().contains(next->view())) co_return Result<void>();
+  co_return NotIt("a record contains the batch that follows the corrupt range, at offset " +
+                  std::to_string(header->base_offset.value()) + "; reassign this replica");
 }
 
 bool Mender::FitsInPlace(const Bytes& batches, Offset end) const {
@@ -359,7 +330,7 @@ host::Task<Result<void>> Mender::Splice() {
   const Damage damage = gathered_->damage;
   const SegmentPointer segment = ClosedWith(damage);
   if (!segment || log_.damages.empty() || log_.damages.first() != damage) {
-    co_return HasChanged();
+    co_return weir::Fail(Error::Kind::kUnavailable, "the log has changed during the repair");
   }
   Replacement fresh = gathered_->fresh;
   fresh.layout = log_.segments.seen().layout;

@@ -51,8 +51,7 @@ class Mender {
   // Where the batches end, if they belong to the front of what the first damage lacks.
   Result<Offset> EndOfMending(const Bytes& batches) const;
   bool FitsInPlace(const Bytes& batches, Offset end) const;
-  host::Task<Result<bool>> ContainSuccessor(Bytes batches, SegmentPointer segment, Damage damage);
-  Result<void> ExtendToSegmentEnd(const Damage& damage);
+  host::Task<Result<void>> VerifyEnd(SegmentPointer segment, Damage damage, Bytes batches);
   // Null where it is still written.
   SegmentPointer ClosedWith(const Damage& damage) const;
   host::Task<Result<void>> WriteMended(Bytes batches, Offset end);
