@@ -1,3 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tells what rotted from what a crash has torn, where nothing says how far a file was synced: a
+// batch that is not whole, but has its full length or whole ones behind it, was written and has
+// changed since, unless there are zeros in it: those are blocks that never reached the disk.
+#pragma once
+
 #include <cstdint>
 #include <optional>
 #include <string>
