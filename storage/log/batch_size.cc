@@ -17,7 +17,7 @@ namespace {
 // A producer can choose a value so that a part of its batch has the checksum of the whole. The
 // leader has verified that the records fill the batch, so they cannot also fill that part.
 bool IsFilledWithRecords(std::string_view batch) {
-  std::string front(batch.substr(0, sizeof(Offset)));
+  std::string front(sizeof(Offset), '\0');
   codec::Writer(&front).Fixed(static_cast<uint32_t>(batch.size() - records::kLengthCountsFrom));
   front += batch.substr(front.size(), records::kHeaderBytes - front.size());
   front[records::kStampedBytes] = records::kMagic;
