@@ -61,6 +61,13 @@ class HostLog : public LogFixture {
   }
   std::string& File() { return *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0))); }
   void OverwriteHeader(size_t batch) { File().replace(positions[batch], 64, 64, '\x5a'); }
+  // Also corrupts a value, so that the checksum cannot reveal the true length.
+  void EndBatchAt(size_t batch, const std::string& inner) {
+    const size_t length = Intact(batch, batch + 1).find(inner) - records::kLengthCountsFrom;
+    File()[positions[batch] + records::kLengthCountsFrom - 2] = static_cast<char>(length >> 8);
+    File()[positions[batch] + records::kLengthCountsFrom - 1] = static_cast<char>(length);
+    File()[positions[batch] + records::kHeaderBytes + 7] ^= 1;
+  }
   std::string Intact(size_t from, size_t to) const {
     return intact.substr(positions[from], positions[to] - positions[from]);
   }
@@ -94,75 +101,70 @@ class HostLog : public LogFixture {
   std::vector<size_t> positions;
 };
 
-TEST(OverwrittenHeader, IsFollowedByTheBatchesThatEndTheFile) {
-  for (const int64_t first : {4, 7, 100}) {
-    for (const Bytes& outer : {BatchOf(ForeignBatches(first)), EndingWith(ForeignBatches(first))}) {
-      SCOPED_TRACE(testing::Message() << first << " in " << outer.size() << " bytes");
-      HostLog t(3, outer);
-      t.Kill();
-      t.OverwriteHeader(3);
-      t.Open();
-      ASSERT_EQ(t.Served(), "+++-++++");
-      t.RepairWith(3, 4);
-      EXPECT_EQ(t.Served(), "++++++++");
-    }
-  }
-}
-
-TEST(OverwrittenHeader, IsFollowedByTheBatchesBeforeATornOne) {
-  HostLog t(3, BatchOf(ForeignBatches(4)));
-  t.Kill();
-  t.OverwriteHeader(3);
-  t.File().pop_back();
-  t.Open();
-  EXPECT_EQ(t.Served(), "+++-+++-");
-  EXPECT_EQ(t.log->end(), Offset(7));
-}
-
-TEST(OverwrittenHeader, IsFollowedByTheBatchesBeforeAnIncompleteHeader) {
-  for (size_t kept = sizeof(int64_t); kept < records::kHeaderBytes && !HasFailure(); ++kept) {
-    for (const size_t zeros : {0U, 4096U}) {
-      HostLog t(3, BatchOf(ForeignBatches(4)));
-      t.Kill();
-      t.OverwriteHeader(3);
-      t.File().resize(t.positions[7] + kept - (zeros > 0 ? sizeof(int64_t) : 0));
-      t.File().append(zeros, '\0');
-      t.Open();
-      EXPECT_EQ(t.Served(), "+++-+++-") << kept << " bytes and " << zeros << " zeros";
-    }
-  }
-}
-
-TEST(OverwrittenHeader, HidesNothingBehindALaterCorruptLength) {
-  HostLog t(1, BatchOf(ForeignBatches(2)));
-  t.Kill();
-  t.OverwriteHeader(1);
-  t.File()[t.positions[4] + sizeof(int64_t) + 1] ^= 1;
-  t.Open();
-  EXPECT_EQ(t.Served(), "+----+++");
-}
-
-TEST(OverwrittenHeader, IsFollowedByMoreBatchesThanOneSearchReads) {
-  HostLog t(3, BatchOf(ForeignBatches(4)));
-  const Bytes large = BatchOf(std::string(900'000, 'a') + ForeignBatches(100));
-  t.Kill();
-  for (int i = 0; i < 12; ++i) t.File() += Stamped(large, 8 + i);
-  t.OverwriteHeader(3);
-  t.Open();
-  EXPECT_EQ(t.Served(), "+++-++++");
-  EXPECT_EQ(t.log->end(), Offset(20));
-}
-
-TEST(OverwrittenHeader, OfTheLastBatchLeavesTheBatchesInItUnreadable) {
-  HostLog t(7, BatchOf(ForeignBatches(8)));
-  t.Kill();
-  t.OverwriteHeader(7);
-  // The second recovery must not find the file cut to the end of those batches.
-  for (int round = 0; round < 2; ++round) {
-    t.Open();
-    EXPECT_EQ(t.Served(), "+++++++-");
-    EXPECT_FALSE(t.Read(8, t.log->end().value()));
+TEST(OverwrittenHeader, HidesTheRestOfTheSegmentUntilTheRepair) {
+  for (const Bytes& outer : {BatchOf("own"), BatchOf(ForeignBatches(4))}) {
+    HostLog t(3, outer);
     t.Kill();
+    t.OverwriteHeader(3);
+    t.Open();
+    ASSERT_EQ(t.Served(), "+++-----");
+    ASSERT_EQ(t.log->end(), Offset(8));
+    t.RepairWith(3, 8);
+    EXPECT_EQ(t.Served(), "++++++++");
+  }
+}
+
+// Each of these values makes the inner batches look like the end of a log.
+TEST(OverwrittenHeader, NeverExposesTheBatchesInARecord) {
+  const std::string foreign = ForeignBatches(11);
+  const std::string incomplete = Stamped(BatchOf(std::string(5000, 'a')), 13).substr(0, 100);
+  for (const Bytes& outer : {BatchOf(foreign), BatchOf(foreign + std::string(16, '\0')),
+                             BatchOf(foreign + incomplete), EndingWith(foreign)}) {
+    SCOPED_TRACE(outer.size());
+    HostLog t(7, outer);
+    t.Kill();
+    t.OverwriteHeader(7);
+    for (int recovery = 0; recovery < 2; ++recovery) {
+      t.Open();
+      EXPECT_EQ(t.Served(), "+++++++-");
+      for (int64_t at = 7; at < 13; ++at) EXPECT_FALSE(t.Read(at, at + 1)) << at;
+      t.Kill();
+    }
+  }
+}
+
+TEST(OverwrittenHeader, KeepsTheOffsetsBeforeATornBatch) {
+  const size_t size = BatchOf("own").size();
+  for (size_t kept = 0; kept < size && !HasFailure(); ++kept) {
+    HostLog t(3, BatchOf(ForeignBatches(4)));
+    t.Kill();
+    t.OverwriteHeader(3);
+    t.File().resize(t.positions[7] + kept);
+    t.Open();
+    ASSERT_EQ(t.log->end(), Offset(7)) << kept;
+    t.RepairWith(3, 7);
+    EXPECT_EQ(t.Served(), "+++++++-") << kept;
+  }
+}
+
+TEST(OverwrittenHeader, KeepsTheOffsetsOfACorruptLastBatch) {
+  HostLog t(3, BatchOf("own"));
+  t.Kill();
+  t.OverwriteHeader(3);
+  t.File()[t.File().size() - 2] ^= 1;
+  t.Open();
+  EXPECT_EQ(t.log->end(), Offset(8));
+}
+
+TEST(OverwrittenHeader, KeepsTheOffsetsOfMoreBatchesThanOneSearchReads) {
+  for (const auto& [count, bytes] : {std::pair(12, 900'000U), std::pair(1, 9'000'000U)}) {
+    HostLog t(3, BatchOf(ForeignBatches(4)));
+    const Bytes large = BatchOf(std::string(bytes, 'a') + ForeignBatches(100));
+    t.Kill();
+    for (int i = 0; i < count; ++i) t.File() += Stamped(large, 8 + i);
+    t.OverwriteHeader(3);
+    t.Open();
+    EXPECT_EQ(t.log->end(), Offset(8 + count));
   }
 }
 
@@ -197,21 +199,7 @@ TEST(OverwrittenHeader, IsPassedByTheSizeInTheJournal) {
   EXPECT_EQ(t.log->end(), Offset(9));
 }
 
-TEST(OverwrittenHeader, IsNotRepairedIfTheTrueBatchContainsWhatFollowsItsRange) {
-  for (const bool compacted : {false, true}) {
-    HostLog t(7, EndingWith(ForeignBatches(11)));
-    t.Kill();
-    t.OverwriteHeader(7);
-    t.options.compacted = compacted;
-    t.Open();
-    ASSERT_TRUE(t.Diagnose());
-    t.Upkeep(0);
-    EXPECT_FALSE(t.Mend(Bytes::FromString(t.Intact(7, 8)))) << compacted;
-    EXPECT_FALSE(t.log->damages().empty()) << compacted;
-  }
-}
-
-TEST(OverwrittenBytes, CostOnlyTheBatchesThatTheyTouch) {
+TEST(OverwrittenBytes, HideLaterBatchesOnlyIfTheyDestroyBothMagicAndChecksum) {
   const Bytes outer = BatchOf(ForeignBatches(4));
   for (size_t from = 0; from < outer.size() && !HasFailure(); ++from) {
     for (const size_t count : {2U, 9U, 70U}) {
@@ -219,8 +207,14 @@ TEST(OverwrittenBytes, CostOnlyTheBatchesThatTheyTouch) {
       t.Kill();
       t.File().replace(t.positions[3] + from, count, count, '\xa5');
       t.Open();
-      EXPECT_EQ(t.Served(), from + count > outer.size() ? "+++--+++" : "+++-++++")
-          << count << " bytes from " << from;
+      SCOPED_TRACE(testing::Message() << count << " bytes from " << from);
+      EXPECT_EQ(t.log->end(), Offset(8));
+      const bool touches_next = from + count > outer.size();
+      const bool has_lost_size =
+          (from <= records::kStampedBytes && from + count > records::kChecksumAt) ||
+          from + count > outer.size() + records::kChecksumAt;
+      const std::string with_sizes = touches_next ? "+++--+++" : "+++-++++";
+      EXPECT_EQ(t.Served(), has_lost_size ? "+++-----" : with_sizes);
     }
   }
 }
@@ -240,7 +234,8 @@ TEST(CorruptLength, BeyondTheFileIsNoTornTailBeforeAnOverwrittenHeader) {
   t.File()[t.positions[3] + sizeof(int64_t) + 1] ^= 1;
   t.OverwriteHeader(4);
   t.Open();
-  EXPECT_EQ(t.Served(), "+++--+++");
+  EXPECT_EQ(t.Served(), "+++-----");
+  EXPECT_EQ(t.log->end(), Offset(8));
 }
 
 TEST(CorruptLength, DoesNotLeadToBatchesWithinTheOffsetsOfItsOwn) {
@@ -249,14 +244,26 @@ TEST(CorruptLength, DoesNotLeadToBatchesWithinTheOffsetsOfItsOwn) {
     HostLog t(3, EndingWith(foreign));
     if (is_clean) t.Close();
     t.Kill();
-    const size_t length = t.Intact(3, 4).find(foreign) - records::kLengthCountsFrom;
-    t.File()[t.positions[3] + records::kLengthCountsFrom - 2] = static_cast<char>(length >> 8);
-    t.File()[t.positions[3] + records::kLengthCountsFrom - 1] = static_cast<char>(length);
-    t.File()[t.positions[3] + records::kHeaderBytes + 7] ^= 1;
+    t.EndBatchAt(3, foreign);
     t.Open();
     EXPECT_FALSE(t.Read(3, t.log->end().value()));
     ASSERT_TRUE(t.Diagnose());
     EXPECT_EQ(t.Served(), "+++-++++") << is_clean;
+  }
+}
+
+TEST(CorruptLength, IsNotRepairedIfTheTrueBatchContainsWhatFollowsItsRange) {
+  const std::string foreign = ForeignBatches(11);
+  for (const bool compacted : {false, true}) {
+    HostLog t(7, EndingWith(foreign));
+    t.Kill();
+    t.EndBatchAt(7, foreign);
+    t.options.compacted = compacted;
+    t.Open();
+    ASSERT_TRUE(t.Diagnose());
+    t.Upkeep(0);
+    EXPECT_FALSE(t.Mend(Bytes::FromString(t.Intact(7, 8)))) << compacted;
+    EXPECT_FALSE(t.log->damages().empty()) << compacted;
   }
 }
 

@@ -498,7 +498,8 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
     if (!*behind) break;
     const bool is_journaled =
         Restores(journaled_, found_.end, 1) && journaled_.back().end >= (*behind)->offset;
-    if (!(*behind)->is_followed && is_journaled) break;
+    // The journal or the next segment says more exactly where such a range ends.
+    if (!(*behind)->is_followed && (is_journaled || !is_last)) break;
     Damage damage = DamageAt(path, end.position, found_.end, (*behind)->offset, end.fault);
     damage.bytes = (*behind)->position - end.position;
     const SegmentFold fold_before = fold;

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "common/records/batch.h"
+#include "storage/log/batch_search.h"
 #include "storage/log/batch_size.h"
 #include "storage/log/unwritten.h"
 
@@ -172,9 +173,10 @@ host::Task<Result<std::optional<RotEnd>>> BehindRot(FilePointer file, std::strin
   // Next to corruption, a batch may only seem to be torn because its length is corrupt too.
   const bool seems_torn = passed.end == kIncompleteBatch && has_corrupt && !whole && !alone;
   if (passed.end == kUnknownSize || seems_torn) {
-    const BatchSearch search{position, passed.position + 1, broken.file_size, bounds, seems_torn};
-    auto found = co_await SearchBatches(file, path, search, index);
-    if (!found || *found) co_return found;
+    const BatchSearch search{position, passed.position + 1, broken.file_size, bounds};
+    const auto highest = co_await SearchHighestOffset(file, search, index);
+    if (!highest) co_return std::unexpected(highest.error().While("reading " + path));
+    if (*highest) co_return RotEnd{{broken.file_size, **highest}, false};
   }
   if (!alone) co_return std::nullopt;
   co_return RotEnd{{position + alone->position, alone->offset}, false};

@@ -10,11 +10,16 @@
 #include <vector>
 
 #include "common/base/ids.h"
-#include "storage/log/batch_search.h"
 #include "storage/log/files.h"
+#include "storage/log/intact_batch.h"
 #include "storage/log/tail_index.h"
 
 namespace weir::log {
+
+struct RotEnd : WholeBatch {
+  // Otherwise no intact batch is known to begin there.
+  bool is_followed = true;
+};
 
 // A place in a file that holds no intact batch of the log.
 struct BrokenBatch {
