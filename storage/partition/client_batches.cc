@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <map>
-#include <string>
 #include <utility>
 
 #include "common/records/batch.h"
+#include "common/records/batch_builder.h"
 #include "common/records/marker.h"
 
 namespace weir::partition {
@@ -74,15 +74,21 @@ bool HasRecords(const BatchHeader& header) {
   return header.count > 0 && !records::IsProducerReset(header);
 }
 
-Bytes EmptiedReset(const BatchHeader& header) {
-  std::string batch = records::ProducerResetBatch(header.max_timestamp).ToString();
-  records::Stamp(batch.data(), header.base_offset, header.leader_epoch);
-  return Bytes::FromString(std::move(batch));
+// With read_committed, kafka-python fails on a control batch without a record. Mirrors read
+// uncommitted, and must recognize a producer reset.
+Bytes EmptiedControl(BatchHeader header, Isolation isolation) {
+  header.count = 0;
+  if (isolation == Isolation::kCommitted) {
+    header.attributes = 0;
+    header.producer_id = kNoProducer;
+    header.producer_epoch = ProducerEpoch(-1);
+  }
+  return records::AssembleBatch(header, "");
 }
 
 }  // namespace
 
-ClientBatches WithoutEmptyBatches(log::Batches read) {
+ClientBatches WithoutEmptyBatches(log::Batches read, Isolation isolation) {
   ClientBatches client;
   bool has_empty = false;
   ForEachHeader(read.records, [&](const BatchHeader& header) {
@@ -96,7 +102,7 @@ ClientBatches WithoutEmptyBatches(log::Batches read) {
   client.batches = has_empty ? Filtered(read.records, is_kept) : std::move(read);
   if (client.has_records) return client;
   ForEachHeader(Pieces(client.batches.records), [&](const BatchHeader& header) {
-    if (header.count > 0) client.batches.records = {EmptiedReset(header)};
+    if (header.is_control()) client.batches.records = {EmptiedControl(header, isolation)};
   });
   return client;
 }

@@ -7,6 +7,7 @@
 #include "common/base/bytes.h"
 #include "storage/log/format/transaction_index.h"
 #include "storage/log/recent_batches.h"
+#include "storage/partition/outcomes.h"
 
 namespace weir::partition {
 
@@ -19,7 +20,7 @@ struct ClientBatches {
 // Compaction leaves empty batches, from which replicas learn leader epochs and producer state.
 // Clients need none of them, and kafka-go crashes on two in a row, so they are removed. If there is
 // nothing else, the last one stays, which moves the client's position past all of them.
-ClientBatches WithoutEmptyBatches(log::Batches read);
+ClientBatches WithoutEmptyBatches(log::Batches read, Isolation isolation);
 
 // Removes the transactions of which `batches` holds nothing. A client that is told of one drops its
 // producer's records until it sees the abort marker, and compaction may have removed that.

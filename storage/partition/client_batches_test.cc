@@ -93,6 +93,25 @@ TEST_F(CompactedFetches, NameTheAbortedTransactionsOfTheirRecords) {
   EXPECT_EQ(outcome.aborted[0].first, Offset(2));
 }
 
+TEST_F(CompactedFetches, HaveNoEmptyControlBatchIfTheyReadCommitted) {
+  records::BatchHeader marker = records::ParseHeader(BatchAt({}, 'a').view()).value();
+  marker.count = 0;
+  for (const Bytes& control :
+       {records::ProducerResetBatch({}), records::AssembleBatch(marker, "")}) {
+    const Offset offset = replica.log->end();
+    std::string stamped = control.ToString();
+    records::Stamp(stamped.data(), offset, kEpoch);
+    ASSERT_TRUE(replica.log->AppendAsFollower(Bytes::FromString(stamped), kEpoch));
+    world.RunUntil([&] { return replica.log->written() == replica.log->end(); });
+    const auto sent = records::ParseBatch(Join(Fetch(offset, 1000).records).view()).value();
+    EXPECT_FALSE(sent.is_control());
+    EXPECT_EQ(sent.producer_id, kNoProducer);
+    EXPECT_EQ(sent.count, 0);
+    EXPECT_EQ(sent.end_offset(), offset + 1);
+    EXPECT_EQ(sent.leader_epoch, kEpoch);
+  }
+}
+
 TEST(ClientBatches, NameNoTransactionThatCompactionHasRemoved) {
   const log::AbortedTransaction removed{ProducerId(7), Offset(1), Offset(2), Offset(3)};
   const log::AbortedTransaction present{ProducerId(7), Offset(5), Offset(6), Offset(7)};
@@ -132,10 +151,12 @@ TEST(ClientBatches, HaveNoRecordOfAProducerResetOfAnyFormat) {
   const Bytes old =
       records::AssembleBatch(header, BatchAt({}, 'a').view().substr(records::kHeaderBytes));
   const Bytes record = BatchAt(Offset(1), 'r');
+  const auto sent = [](const log::Batches& read) {
+    return Join(WithoutEmptyBatches(read, Isolation::kUncommitted).batches.records);
+  };
   for (const Bytes& each : {reset, old}) {
-    const Bytes alone = Join(WithoutEmptyBatches({{each}, Offset(1)}).batches.records);
-    EXPECT_EQ(records::ParseBatch(alone.view()).value().count, 0);
-    EXPECT_EQ(Join(WithoutEmptyBatches({{each, record}, Offset(2)}).batches.records), record);
+    EXPECT_EQ(sent({{each}, Offset(1)}), reset);
+    EXPECT_EQ(sent({{each, record}, Offset(2)}), record);
   }
 }
 

@@ -118,7 +118,8 @@ void Fetches::HasReadRemote(WaitId id, Result<RemoteBatches> read) {
   if (!waits_.contains(id)) return;
   if (!read) return Finish(id, std::unexpected(replica_.BucketUnavailable(&read.error())));
   Wait& wait = waits_.at(id);
-  auto [batches, has_records, has_transactions] = WithoutEmptyBatches(std::move(read->batches));
+  auto [batches, has_records, has_transactions] =
+      WithoutEmptyBatches(std::move(read->batches), wait.isolation);
   // If what follows is not downloaded yet, an empty batch moves the client's position there.
   if (!has_records && batches.end > wait.offset && readable_.Prepare(batches.end, wait.isolation)) {
     wait.offset = batches.end;
@@ -155,7 +156,8 @@ void Fetches::HasRead(WaitId id, Result<Bytes> read) {
 void Fetches::Prepare(WaitId id, log::Batches read) {
   if (!waits_.contains(id)) return;
   Wait& wait = waits_.at(id);
-  auto [batches, has_records, has_transactions] = WithoutEmptyBatches(std::move(read));
+  auto [batches, has_records, has_transactions] =
+      WithoutEmptyBatches(std::move(read), wait.isolation);
   const Offset end = batches.end;
   if (!has_records && end > wait.offset && end < readable_.end(wait.isolation)) {
     wait.offset = end;
