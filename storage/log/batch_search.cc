@@ -13,20 +13,22 @@ using records::BatchHeader;
 
 class BatchFinder {
  public:
-  BatchFinder(OffsetBounds bounds, const TailIndex& index) : bounds_(bounds), index_(index) {}
+  BatchFinder(const BatchSearch& search, const TailIndex& index)
+      : file_size_(search.file_size), bounds_(search.bounds), index_(index) {}
 
-  // `bytes` begin `left` bytes before the file's end. Returns how far from there the search goes
-  // on, or 0 if it is over.
-  uint64_t Search(std::string_view bytes, size_t skip, uint64_t left);
-  std::optional<Offset> highest() const { return highest_; }
+  // `bytes` begin at position `from`. Returns how far from there the search goes on, or 0 if it is
+  // over.
+  uint64_t Search(std::string_view bytes, uint64_t from, size_t skip);
+  std::optional<WholeBatch> end() const { return end_; }
 
  private:
   std::optional<BatchHeader> PlausibleHeader(std::string_view bytes) const;
   bool IsIntact(const BatchHeader& header, std::string_view bytes);
 
+  const uint64_t file_size_;
   const OffsetBounds bounds_;
   const TailIndex& index_;
-  std::optional<Offset> highest_;
+  std::optional<WholeBatch> end_;
   // Records may contain headers whose batches overlap, and each would have its checksum computed.
   size_t checksum_budget_ = 8 * kSearchBytes;
 };
@@ -45,19 +47,30 @@ bool BatchFinder::IsIntact(const BatchHeader& header, std::string_view bytes) {
   return false;
 }
 
-uint64_t BatchFinder::Search(std::string_view bytes, size_t skip, uint64_t left) {
+uint64_t BatchFinder::Search(std::string_view bytes, uint64_t from, size_t skip) {
   uint64_t passed = 0;
   for (size_t at = skip; at + records::kHeaderBytes <= bytes.size(); ++at) {
-    const std::optional<BatchHeader> header = PlausibleHeader(bytes.substr(at));
-    if (!header || header->size() > left - at) continue;
-    const bool is_intact = IsIntact(*header, bytes.substr(at));
+    const uint64_t position = from + at;
+    const std::string_view rest = bytes.substr(at);
+    const std::optional<BatchHeader> header = PlausibleHeader(rest);
+    if (!header || header->size() > file_size_ - position) continue;
+    const size_t size = header->size();
+    const bool is_intact = IsIntact(*header, rest);
     // A batch that adjoins an intact one counts even if it is corrupt, or too large to verify.
     if (!is_intact && at != passed) continue;
     if (HasUnwritten(bytes.substr(passed, at - passed))) return 0;
-    highest_ = std::max(highest_.value_or(bounds_.begin), header->end_offset());
+    if (size > rest.size() && at > 0) break;
+    const bool is_corrupt = !is_intact && size <= rest.size();
+    if (is_corrupt &&
+        (HasUnwritten(rest.substr(0, size)) || LacksLastSector(rest, size, position))) {
+      continue;
+    }
+    const WholeBatch before = end_.value_or(WholeBatch{0, bounds_.begin});
+    end_ = {std::max(before.position, position + size),
+            std::max(before.offset, header->end_offset())};
     // A corrupt batch may state a wrong length, so the search goes on inside it.
-    if (!is_intact && at + header->size() <= bytes.size()) continue;
-    passed = at + header->size();
+    if (is_corrupt) continue;
+    passed = at + size;
     at = passed - 1;
   }
   return passed;
@@ -65,18 +78,18 @@ uint64_t BatchFinder::Search(std::string_view bytes, size_t skip, uint64_t left)
 
 }  // namespace
 
-host::Task<Result<std::optional<Offset>>> SearchHighestOffset(FilePointer file, BatchSearch search,
-                                                              const TailIndex* index) {
-  BatchFinder finder(search.bounds, *index);
+host::Task<Result<std::optional<WholeBatch>>> SearchLogEnd(FilePointer file, BatchSearch search,
+                                                           const TailIndex* index) {
+  BatchFinder finder(search, *index);
   for (; search.position < search.file_size; search.skip = 0) {
-    const uint64_t left = search.file_size - search.position;
-    const auto bytes = co_await ReadFile(file, search.position, std::min(kSearchBytes, left));
+    const uint64_t length = std::min(kSearchBytes, search.file_size - search.position);
+    const auto bytes = co_await ReadFile(file, search.position, length);
     if (!bytes) co_return std::unexpected(bytes.error());
-    const uint64_t passed = finder.Search(bytes->view(), search.skip, left);
+    const uint64_t passed = finder.Search(bytes->view(), search.position, search.skip);
     if (passed == 0) break;
     search.position += passed;
   }
-  co_return finder.highest();
+  co_return finder.end();
 }
 
 }  // namespace weir::log

@@ -10,6 +10,7 @@
 
 #include "common/records/batch.h"
 #include "storage/log/files.h"
+#include "storage/log/intact_batch.h"
 #include "storage/log/tail_index.h"
 
 namespace weir::log {
@@ -36,9 +37,9 @@ struct BatchSearch {
   OffsetBounds bounds;
 };
 
-// Returns the highest end offset of the batches before the first unwritten sector, if there are
-// any. `index` is not null, and outlives the call.
-host::Task<Result<std::optional<Offset>>> SearchHighestOffset(FilePointer file, BatchSearch search,
-                                                              const TailIndex* index);
+// Returns where the last batch before the first unwritten sector ends, and the highest end offset
+// up to there. `index` is not null, and outlives the call.
+host::Task<Result<std::optional<WholeBatch>>> SearchLogEnd(FilePointer file, BatchSearch search,
+                                                           const TailIndex* index);
 
 }  // namespace weir::log

@@ -174,9 +174,9 @@ host::Task<Result<std::optional<RotEnd>>> BehindRot(FilePointer file, std::strin
   const bool seems_torn = passed.end == kIncompleteBatch && has_corrupt && !whole && !alone;
   if (passed.end == kUnknownSize || seems_torn) {
     const BatchSearch search{position, passed.position + 1, broken.file_size, bounds};
-    const auto highest = co_await SearchHighestOffset(file, search, index);
-    if (!highest) co_return std::unexpected(highest.error().While("reading " + path));
-    if (*highest) co_return RotEnd{{broken.file_size, **highest}, false};
+    const auto end = co_await SearchLogEnd(file, search, index);
+    if (!end) co_return std::unexpected(end.error().While("reading " + path));
+    if (*end) co_return RotEnd{**end, false};
   }
   if (!alone) co_return std::nullopt;
   co_return RotEnd{{position + alone->position, alone->offset}, false};
