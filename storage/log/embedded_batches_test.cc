@@ -147,6 +147,37 @@ TEST(OverwrittenHeader, KeepsTheOffsetsBeforeATornBatch) {
   }
 }
 
+TEST(OverwrittenHeader, DoesNotCountALastBatchWithUnwrittenSectors) {
+  for (const size_t zeros : {700U, 9000U}) {
+    HostLog t(7, BatchOf(std::string(10'000, 'a')));
+    t.Kill();
+    t.OverwriteHeader(3);
+    t.File().replace(t.File().size() - zeros, zeros, zeros, '\0');
+    t.Open();
+    EXPECT_EQ(t.log->end(), Offset(7)) << zeros;
+  }
+}
+
+TEST(OverwrittenHeader, HidesNothingOnceItsOwnBatchIsRepairedAndTheLogReopened) {
+  for (const bool compacted : {false, true}) {
+    SCOPED_TRACE(compacted);
+    HostLog t(3, BatchOf("own"));
+    t.Kill();
+    t.OverwriteHeader(3);
+    t.File().pop_back();
+    t.options.compacted = compacted;
+    t.Open();
+    ASSERT_TRUE(t.Diagnose());
+    t.Upkeep(0);
+    ASSERT_TRUE(t.Mend(Bytes::FromString(t.Intact(3, 4))));
+    t.Close();
+    t.Open();
+    ASSERT_TRUE(t.Diagnose());
+    EXPECT_TRUE(t.log->damages().empty());
+    EXPECT_EQ(t.Served(), "+++++++-");
+  }
+}
+
 TEST(OverwrittenHeader, KeepsTheOffsetsOfACorruptLastBatch) {
   HostLog t(3, BatchOf("own"));
   t.Kill();

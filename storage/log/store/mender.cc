@@ -32,6 +32,15 @@ bool HasEveryOffset(const Bytes& batches, Offset next) {
   return true;
 }
 
+// If the file has this header where the batches would end, its own had their size.
+bool IsContinuedBy(const Bytes& batches, std::string_view next) {
+  const auto header = records::ParseHeader(next);
+  BatchRun run(batches, BatchRun::Check::kHeaders);
+  std::optional<Offset> end;
+  while (auto batch = run.Next().value_or(std::nullopt)) end = batch->header.end_offset();
+  return header && header->base_offset == end;
+}
+
 bool HasTransactionalRecords(const Bytes& batches) {
   BatchRun run(batches, BatchRun::Check::kHeaders);
   while (auto batch = *run.Next()) {
@@ -139,6 +148,7 @@ host::Task<void> Mender::SaveDamages() {
 host::Task<Result<void>> Mender::Mend(Bytes batches) {
   co_await host::Yield(log_.host.strand);
   bool needs_new_indexes = false;
+  std::optional<Damage> uncompacted;
   const SegmentPointer closed = log_.damages.empty() ? nullptr : ClosedWith(log_.damages.first());
   if (closed && !log_.turns.IsOver()) {
     const Damage damage = log_.damages.first();
@@ -149,6 +159,11 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
     if (loaded && damage.bytes > 0 && batches.size() != damage.bytes) {
       loaded = co_await VerifyEnd(closed, damage, batches);
     }
+    if (loaded && log_.options.compacted && batches.size() < damage.bytes) {
+      const auto next = co_await HeaderAt(closed, damage.position + batches.size());
+      if (!next) co_return std::unexpected(next.error());
+      if (IsContinuedBy(batches, next->view())) uncompacted = damage;
+    }
     if (!loaded && loaded.error().kind != Error::Kind::kNotFound) co_return loaded;
   }
   co_await log_.turns.BeforeArranging();
@@ -157,13 +172,13 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   auto end = EndOfMending(batches);
   if (!end) co_return std::unexpected(end.error());
   const Damage& damage = log_.damages.first();
-  const bool fits = FitsInPlace(batches, *end);
+  const bool may_be_compacted = log_.options.compacted && uncompacted != damage;
+  const bool fits = FitsInPlace(batches, *end, may_be_compacted);
   // Whatever the policy is now, either replica may have been compacted. An empty response is no
   // evidence of that by itself.
   const bool differs = !fits && (!batches.empty() || recovery_point_.has_gaps_marker());
   const bool is_gathering = gathered_ && gathered_->damage == damage;
-  if ((log_.options.compacted || differs || is_gathering || needs_new_indexes) &&
-      ClosedWith(damage)) {
+  if ((may_be_compacted || differs || is_gathering || needs_new_indexes) && ClosedWith(damage)) {
     is_writing_ = true;
     auto gathered = co_await Gather(std::move(batches), *end);
     // There may be no room for it.
@@ -184,11 +199,15 @@ host::Task<Result<void>> Mender::Mend(Bytes batches) {
   co_return mended;
 }
 
-// If the batches contain the one that follows the range, that one is a part of a record.
-host::Task<Result<void>> Mender::VerifyEnd(SegmentPointer segment, Damage damage, Bytes batches) {
+host::Task<Result<Bytes>> Mender::HeaderAt(SegmentPointer segment, uint64_t position) {
   auto file = co_await files_.Reader(std::move(segment));
   if (!file) co_return std::unexpected(file.error());
-  auto next = co_await ReadFile(*file, damage.position + damage.bytes, records::kHeaderBytes);
+  co_return co_await ReadFile(*file, position, records::kHeaderBytes);
+}
+
+// If the batches contain the one that follows the range, that one is a part of a record.
+host::Task<Result<void>> Mender::VerifyEnd(SegmentPointer segment, Damage damage, Bytes batches) {
+  const auto next = co_await HeaderAt(std::move(segment), damage.position + damage.bytes);
   if (!next) co_return std::unexpected(next.error());
   const auto header = records::ParseHeader(next->view());
   if (!header || !batches.view().contains(next->view())) co_return Result<void>();
@@ -196,12 +215,12 @@ host::Task<Result<void>> Mender::VerifyEnd(SegmentPointer segment, Damage damage
                   std::to_string(header->base_offset.value()) + "; reassign this replica");
 }
 
-bool Mender::FitsInPlace(const Bytes& batches, Offset end) const {
+bool Mender::FitsInPlace(const Bytes& batches, Offset end, bool may_be_compacted) const {
   const Damage& damage = log_.damages.first();
   if (batches.empty() || batches.size() > damage.bytes) return false;
   if (batches.size() == damage.bytes) return end == damage.to;
   // After compaction, only all of it may be the very bytes that were there.
-  return end != damage.to && !log_.options.compacted && HasEveryOffset(batches, damage.from);
+  return end != damage.to && !may_be_compacted && HasEveryOffset(batches, damage.from);
 }
 
 Damage Mender::Lacking(Damage damage) const {

@@ -50,7 +50,8 @@ class Mender {
   Damage Lacking(Damage damage) const;
   // Where the batches end, if they belong to the front of what the first damage lacks.
   Result<Offset> EndOfMending(const Bytes& batches) const;
-  bool FitsInPlace(const Bytes& batches, Offset end) const;
+  bool FitsInPlace(const Bytes& batches, Offset end, bool may_be_compacted) const;
+  host::Task<Result<Bytes>> HeaderAt(SegmentPointer segment, uint64_t position);
   host::Task<Result<void>> VerifyEnd(SegmentPointer segment, Damage damage, Bytes batches);
   // Null where it is still written.
   SegmentPointer ClosedWith(const Damage& damage) const;
