@@ -2,6 +2,7 @@
 #include "storage/log/batch_search.h"
 
 #include <algorithm>
+#include <string>
 #include <string_view>
 
 #include "storage/log/unwritten.h"
@@ -23,12 +24,15 @@ class BatchFinder {
 
  private:
   std::optional<BatchHeader> PlausibleHeader(std::string_view bytes) const;
+  std::optional<BatchHeader> AdjoiningHeader(std::string_view bytes) const;
   bool IsIntact(const BatchHeader& header, std::string_view bytes);
 
   const uint64_t file_size_;
   const OffsetBounds bounds_;
   const TailIndex& index_;
   std::optional<WholeBatch> end_;
+  // Where the last batch that was passed ends.
+  Offset next_;
   // Records may contain headers whose batches overlap, and each would have its checksum computed.
   size_t checksum_budget_ = 8 * kSearchBytes;
 };
@@ -38,6 +42,16 @@ std::optional<BatchHeader> BatchFinder::PlausibleHeader(std::string_view bytes) 
   const auto header = records::ParseHeader(bytes);
   if (!header || !bounds_.Contains(*header) || index_.HasOtherEpoch(*header)) return std::nullopt;
   return *header;
+}
+
+// The checksum does not cover the offset and the epoch, so the batch's place overrules them.
+std::optional<BatchHeader> BatchFinder::AdjoiningHeader(std::string_view bytes) const {
+  std::optional<BatchHeader> header = PlausibleHeader(bytes);
+  if (header && header->base_offset >= next_) return header;
+  std::string front(bytes.substr(0, records::kHeaderBytes));
+  records::Stamp(front.data(), next_, LeaderEpoch(0));
+  const auto placed = records::ParseHeader(front);
+  return placed && bounds_.Contains(*placed) ? std::optional(*placed) : std::nullopt;
 }
 
 bool BatchFinder::IsIntact(const BatchHeader& header, std::string_view bytes) {
@@ -52,12 +66,13 @@ uint64_t BatchFinder::Search(std::string_view bytes, uint64_t from, size_t skip)
   for (size_t at = skip; at + records::kHeaderBytes <= bytes.size(); ++at) {
     const uint64_t position = from + at;
     const std::string_view rest = bytes.substr(at);
-    const std::optional<BatchHeader> header = PlausibleHeader(rest);
+    const bool adjoins = at == passed;
+    const auto header = adjoins ? AdjoiningHeader(rest) : PlausibleHeader(rest);
     if (!header || header->size() > file_size_ - position) continue;
     const size_t size = header->size();
     const bool is_intact = IsIntact(*header, rest);
     // A batch that adjoins an intact one counts even if it is corrupt, or too large to verify.
-    if (!is_intact && at != passed) continue;
+    if (!is_intact && !adjoins) continue;
     if (HasUnwritten(bytes.substr(passed, at - passed))) return 0;
     if (size > rest.size() && at > 0) break;
     const bool is_corrupt = !is_intact && size <= rest.size();
@@ -70,6 +85,7 @@ uint64_t BatchFinder::Search(std::string_view bytes, uint64_t from, size_t skip)
             std::max(before.offset, header->end_offset())};
     // A corrupt batch may state a wrong length, so the search goes on inside it.
     if (is_corrupt) continue;
+    next_ = header->end_offset();
     passed = at + size;
     at = passed - 1;
   }

@@ -187,6 +187,19 @@ TEST(OverwrittenHeader, KeepsTheOffsetsOfACorruptLastBatch) {
   EXPECT_EQ(t.log->end(), Offset(8));
 }
 
+TEST(OverwrittenHeader, KeepsTheOffsetsOfALastBatchWithACorruptOffsetOrEpoch) {
+  for (size_t bit = 0; bit < 8 * records::kStampedBytes; ++bit) {
+    if (bit / 8 >= sizeof(int64_t) && bit / 8 < records::kLengthCountsFrom) continue;
+    HostLog t(3, BatchOf("own"));
+    t.Kill();
+    t.OverwriteHeader(3);
+    char& byte = t.File()[t.positions[7] + (bit / 8)];
+    byte = static_cast<char>(byte ^ (1 << (bit % 8)));
+    t.Open();
+    EXPECT_GE(t.log->end(), Offset(8)) << bit;
+  }
+}
+
 TEST(OverwrittenHeader, KeepsTheOffsetsOfMoreBatchesThanOneSearchReads) {
   for (const auto& [count, bytes] : {std::pair(12, 900'000U), std::pair(1, 9'000'000U)}) {
     HostLog t(3, BatchOf(ForeignBatches(4)));
