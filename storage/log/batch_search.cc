@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/codec/reader.h"
 #include "storage/log/unwritten.h"
 
 namespace weir::log {
@@ -24,7 +25,7 @@ class BatchFinder {
 
  private:
   std::optional<BatchHeader> PlausibleHeader(std::string_view bytes) const;
-  std::optional<BatchHeader> AdjoiningHeader(std::string_view bytes) const;
+  std::optional<BatchHeader> AdjoiningHeader(std::string_view bytes, uint64_t position) const;
   bool IsIntact(const BatchHeader& header, std::string_view bytes);
 
   const uint64_t file_size_;
@@ -45,9 +46,14 @@ std::optional<BatchHeader> BatchFinder::PlausibleHeader(std::string_view bytes) 
 }
 
 // The checksum does not cover the offset and the epoch, so the batch's place overrules them.
-std::optional<BatchHeader> BatchFinder::AdjoiningHeader(std::string_view bytes) const {
+std::optional<BatchHeader> BatchFinder::AdjoiningHeader(std::string_view bytes,
+                                                        uint64_t position) const {
   std::optional<BatchHeader> header = PlausibleHeader(bytes);
   if (header && header->base_offset >= next_) return header;
+  const Offset stated(codec::Reader(bytes).Fixed<int64_t>());
+  if (LacksFirstSector(bytes, position) || LacksHighBytes(stated, next_, position)) {
+    return std::nullopt;
+  }
   std::string front(bytes.substr(0, records::kHeaderBytes));
   records::Stamp(front.data(), next_, LeaderEpoch(0));
   const auto placed = records::ParseHeader(front);
@@ -67,7 +73,7 @@ uint64_t BatchFinder::Search(std::string_view bytes, uint64_t from, size_t skip)
     const uint64_t position = from + at;
     const std::string_view rest = bytes.substr(at);
     const bool adjoins = at == passed;
-    const auto header = adjoins ? AdjoiningHeader(rest) : PlausibleHeader(rest);
+    const auto header = adjoins ? AdjoiningHeader(rest, position) : PlausibleHeader(rest);
     if (!header || header->size() > file_size_ - position) continue;
     const size_t size = header->size();
     const bool is_intact = IsIntact(*header, rest);

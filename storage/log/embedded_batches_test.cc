@@ -158,6 +158,20 @@ TEST(OverwrittenHeader, DoesNotCountALastBatchWithUnwrittenSectors) {
   }
 }
 
+TEST(OverwrittenHeader, DoesNotCountALastBatchWhoseOffsetIsUnwritten) {
+  for (size_t padding = 0; padding < 1024; ++padding) {
+    HostLog t(6, BatchOf(std::string(padding, 'a')));
+    if ((t.positions[7] + sizeof(int64_t)) % 512 != 0) continue;
+    t.Kill();
+    t.OverwriteHeader(3);
+    t.File().replace(t.positions[7], sizeof(int64_t), sizeof(int64_t), '\0');
+    t.Open();
+    EXPECT_EQ(t.log->end(), Offset(7));
+    return;
+  }
+  FAIL() << "no padding lets the last batch's offset end a sector";
+}
+
 TEST(OverwrittenHeader, HidesNothingOnceItsOwnBatchIsRepairedAndTheLogReopened) {
   for (const bool compacted : {false, true}) {
     SCOPED_TRACE(compacted);
