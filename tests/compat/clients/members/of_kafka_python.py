@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A member of a group by kafka-python."""
 
+from contextlib import suppress
 from itertools import chain
 from os import environ
 
@@ -9,7 +10,7 @@ from events import stays, tell, tell_each
 from kafka import ConsumerRebalanceListener, KafkaConsumer, TopicPartition
 from kafka.coordinator.assignors.cooperative_sticky import CooperativeStickyAssignor
 from kafka.coordinator.assignors.range import RangePartitionAssignor
-from kafka.errors import KafkaError
+from kafka.errors import KafkaConnectionError, KafkaError
 
 ASSIGNORS = {"eager": RangePartitionAssignor, "cooperative": CooperativeStickyAssignor}
 
@@ -34,7 +35,9 @@ with KafkaConsumer(
     consumer.partitions_for_topic(environ["TOPIC"])
     try:
         while stays():
-            for record in chain(*consumer.poll(timeout_ms=500).values()):
-                tell("read", record.topic, record.partition, record.value.decode())
+            # Its search for a coordinator can raise this when a broker dies, with Apache Kafka too.
+            with suppress(KafkaConnectionError):
+                for record in chain(*consumer.poll(timeout_ms=500).values()):
+                    tell("read", record.topic, record.partition, record.value.decode())
     except KafkaError as failure:
         tell("failed", repr(failure))
