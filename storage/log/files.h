@@ -83,7 +83,9 @@ inline host::Task<Result<void>> MakeFolder(host::Disk& disk, std::string path) {
 
 // Runs them side by side; says what went wrong first in their order.
 inline host::Task<Result<void>> AllOf(std::vector<host::Task<Result<void>>> tasks) {
-  for (Result<void>& done : co_await host::All(std::move(tasks))) {
+  // In a precompiled header, clang 19 miscompiles a co_await whose result is bound to a reference.
+  std::vector<Result<void>> results = co_await host::All(std::move(tasks));
+  for (Result<void>& done : results) {
     if (!done) co_return std::move(done);
   }
   co_return Result<void>();
