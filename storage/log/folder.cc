@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/log/corrupt_tail_marker.h"
 #include "storage/log/files.h"
 #include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/format/partition_metadata.h"
@@ -64,6 +65,7 @@ void Tidying::Sort(const std::vector<std::string>& names) {
     found_.has_epochs |= name == kEpochCheckpointName;
     found_.has_metadata |= name == kPartitionMetadataName;
     found_.has_gaps_marker |= name == kOffsetGapsName;
+    found_.has_corrupt_tail_marker |= name == kCorruptTailName;
     auto parsed = FileName::Parse(name);
     if (!parsed) continue;
     names_.push_back(*parsed);

@@ -24,6 +24,7 @@ struct Folder {
   bool has_epochs = false;
   bool has_metadata = false;
   bool has_gaps_marker = false;
+  bool has_corrupt_tail_marker = false;
   // Files of records, by base.
   std::set<Offset> bases;
   // Of producers, by end.

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "storage/log/corrupt_tail_marker.h"
 #include "storage/log/recovery.h"
 #include "storage/log/store/store.h"
 
@@ -11,7 +12,8 @@ namespace {
 
 class FileLog final : public Log {
  public:
-  explicit FileLog(std::shared_ptr<Store> store) : store_(std::move(store)) {}
+  FileLog(std::shared_ptr<Store> store, host::Disk& disk, TruncatedTail truncated_tail)
+      : store_(std::move(store)), disk_(disk), truncated_tail_(truncated_tail) {}
   ~FileLog() override { store_->Abandon(); }
 
   Offset start() const override { return store_->ends().start; }
@@ -99,10 +101,19 @@ class FileLog final : public Log {
     store_->Mend(std::move(batches), std::move(done));
   }
   const std::vector<Damage>& damages() const override { return store_->damages(); }
+  TruncatedTail truncated_tail() const override { return truncated_tail_; }
+  void ForgetTruncatedTail() override {
+    if (std::exchange(truncated_tail_, TruncatedTail::kNothing) != TruncatedTail::kCorrupt) return;
+    // A marker that stays only causes a false alarm.
+    host::Spawn<Result<void>>(UnmarkCorruptTail(&disk_, store_->folder()),
+                              [](const Result<void>&) {});
+  }
   void Close(Callback<void(Result<void>)> done) override { store_->Close(std::move(done)); }
 
  private:
   std::shared_ptr<Store> store_;
+  host::Disk& disk_;
+  TruncatedTail truncated_tail_;
 };
 
 host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folder,
@@ -116,6 +127,7 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
     co_return std::unexpected(recovered.error().While("opening the log in " + folder));
   }
   TailIndex tail_index = std::move(recovered->tail_index);
+  const TruncatedTail truncated = recovered->truncated_tail;
   auto store = Store::Make(host, std::move(folder), options, events, std::move(*recovered));
   store->Share(in.recent);
   store->ShareTurns(in.recoveries);
@@ -127,7 +139,7 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
     store->Abandon();
     co_return std::unexpected(done.error().While("opening the log in " + store->folder()));
   }
-  std::unique_ptr<Log> log = std::make_unique<FileLog>(std::move(store));
+  std::unique_ptr<Log> log = std::make_unique<FileLog>(std::move(store), host.disk, truncated);
   co_return std::move(log);
 }
 

@@ -31,6 +31,7 @@
 #include "storage/log/recovery_turns.h"
 #include "storage/log/retention.h"
 #include "storage/log/transactions.h"
+#include "storage/log/truncated_tail.h"
 
 namespace weir::log {
 
@@ -285,6 +286,11 @@ class Log {
 
   // What is known to be damaged. Truncate and deletion end it, and so does Mend.
   virtual const std::vector<Damage>& damages() const = 0;
+
+  // What was truncated when the log was opened. Later openings report a corrupt tail again, until
+  // it is forgotten.
+  virtual TruncatedTail truncated_tail() const = 0;
+  virtual void ForgetTruncatedTail() = 0;
 
   // Syncs everything and writes the mark of a clean stop, so that the next Open need not scan.
   virtual void Close(Callback<void(Result<void>)> done) = 0;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "storage/log/corrupt_tail_marker.h"
 #include "storage/log/files.h"
 #include "storage/log/folder.h"
 #include "storage/log/format/partition_metadata.h"
@@ -89,6 +90,7 @@ class Recovery {
   LeaderEpoch EpochBefore(Offset offset) const {
     return found_.epochs.EpochAt(offset - int64_t{1}).value_or(LeaderEpoch(0));
   }
+  host::Task<Result<void>> NoteTruncatedTail(FilePointer records, uint64_t from, uint64_t to);
   host::Task<Result<void>> CutTail(SegmentPointer segment, uint64_t clean_bytes);
   host::Task<Result<void>> DropAll();
   host::Task<Result<void>> DropSnapshotsAbove(Offset end);
@@ -123,6 +125,7 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   if (!folder_.exists) co_return std::move(found_);
   // A process may have died before it synced the folder's name. These files come only after that.
   found_.has_folder = !folder_.bases.empty() || folder_.has_checkpoint_file;
+  if (folder_.has_corrupt_tail_marker) found_.truncated_tail = TruncatedTail::kCorrupt;
   const auto& checkpoint = folder_.checkpoint;
   if (checkpoint) {
     found_.start = checkpoint->start;
@@ -449,6 +452,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
     if (!end->fault.empty()) {
       LOG(WARNING) << path << " is cut at position " << segment->bytes() << " of " << *size << ": "
                    << end->fault;
+      CO_RETURN_IF_ERROR(co_await NoteTruncatedTail(*records, segment->bytes(), *size));
     }
     if (auto cut = co_await CutTail(segment, clean_bytes); !cut) co_return cut;
     if (segment->bytes() == 0) {
@@ -557,6 +561,18 @@ void Recovery::Take(const BatchHeader& header, std::string_view batch, Segment& 
   found_.gaps.Add(found_.end, header.base_offset);
   found_.end = header.end_offset();
   if (!PLANTED_BUG("log: recovery forgets producers")) found_.writers.Apply(header, batch);
+}
+
+host::Task<Result<void>> Recovery::NoteTruncatedTail(FilePointer records, uint64_t from,
+                                                     uint64_t to) {
+  if (folder_.has_corrupt_tail_marker) co_return Result<void>();
+  found_.truncated_tail = TruncatedTail::kTorn;
+  // The journal restores the first of those batches, or reports it as corrupt.
+  if (!journaled_.empty() && journaled_.back().end > found_.end) co_return Result<void>();
+  const auto tail = co_await MarkTailIfCorrupt(&disk_, folder_.path, records, from, to);
+  if (!tail) co_return std::unexpected(tail.error().While("examining the tail of " + folder_.path));
+  found_.truncated_tail = *tail;
+  co_return Result<void>();
 }
 
 // What was found may be in the page cache alone, and what is cut must not come back.

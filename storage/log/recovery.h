@@ -42,6 +42,7 @@ struct Recovered {
   bool has_gaps_marker = false;
   // The last segment's file is not what it should be: nothing may be written behind it.
   bool last_is_closed = false;
+  TruncatedTail truncated_tail = TruncatedTail::kNothing;
   // How much there was above the recovery point.
   uint64_t scanned_bytes = 0;
 };
