@@ -390,10 +390,10 @@ std::string Legible(const std::string& bytes, size_t bytes_max) {
 
 Findings Examine(const HealthFacts& facts, const std::vector<FindProblems>& of_features) {
   Findings found;
-  for (auto* find :
-       {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks, FindPartitions,
-        FindMisplacedLeaders, FindSlowHandovers, FindDamagedReplicas, FindFailedCompactions,
-        FindStuckStableOffsets, FindFeatures, FindMissingTopics, FindSecurityProblems}) {
+  for (auto* find : {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
+                     FindPartitions, FindMisplacedLeaders, FindSlowHandovers, FindDamagedReplicas,
+                     FindSuspectedLosses, FindFailedCompactions, FindStuckStableOffsets,
+                     FindFeatures, FindMissingTopics, FindSecurityProblems}) {
     find(facts, found);
   }
   for (const FindProblems find : of_features) find(facts, found);

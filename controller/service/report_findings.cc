@@ -158,6 +158,33 @@ void FindDamagedReplicas(const HealthFacts& facts, Findings& findings) {
   }
 }
 
+void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
+  for (const HealthReport& report : facts.reports) {
+    for (const auto& loss : report.suspected_losses()) {
+      const auto partition = loss.is_given_up() ? HostedPartition(facts.image, report, loss)
+                                                : LedPartition(facts.image, report, loss);
+      if (!partition) continue;
+      std::ostringstream message;
+      message << *partition << " may " << (loss.is_given_up() ? "have lost" : "lack")
+              << " acknowledged records from offset " << loss.start_offset()
+              << " on, because the end of its log on node " << report.node_id()
+              << " was corrupt or missing. ";
+      if (loss.is_given_up()) {
+        message << "It has gone on without a replica that was known to have them. Produce them "
+                   "again if you can, and check that node's disk";
+        AddFinding(findings, Finding::SEVERITY_WARNING, "records_may_be_lost",
+                   ResourceName(*partition), message);
+        continue;
+      }
+      message << "It is unavailable until that node has heard from the other replicas, so start "
+                 "them. If they will not return, set the topic's min.insync.replicas to 1, which "
+                 "gives up the records that no running replica has";
+      AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "leader_lacks_records",
+                 ResourceName(*partition), message);
+    }
+  }
+}
+
 void FindFailedCompactions(const HealthFacts& facts, Findings& findings) {
   for (const HealthReport& report : facts.reports) {
     for (const auto& failed : report.failed_compactions()) {

@@ -13,6 +13,8 @@ void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings);
 void FindSlowHandovers(const HealthFacts& facts, Findings& findings);
 // "damaged_replica".
 void FindDamagedReplicas(const HealthFacts& facts, Findings& findings);
+// "leader_lacks_records" and "records_may_be_lost".
+void FindSuspectedLosses(const HealthFacts& facts, Findings& findings);
 // "compaction_failing".
 void FindFailedCompactions(const HealthFacts& facts, Findings& findings);
 // "missing_topic".

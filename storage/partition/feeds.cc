@@ -9,6 +9,13 @@
 
 namespace weir::partition {
 
+bool Feeds::YieldsTo(const replica::FollowRequest& request) {
+  if (!replica_.stands() || replica_.is_handing_over) return false;
+  const bool yields = replica_.rules->YieldsTo(request, replica_.Now());
+  if (replica_.rules->has_effects() || !replica_.leading) replica_.settle();
+  return yields;
+}
+
 replica::FollowAnswer Feeds::Follow(const replica::FollowRequest& request,
                                     const std::shared_ptr<FeedEvents>& feed) {
   if (!replica_.leading) return replica::Refused{ErrorCode::kNotLeaderOrFollower};

@@ -32,6 +32,8 @@ class Feeds {
   explicit Feeds(LocalReplica& replica)
       : replica_(replica), tell_soon_(replica.host.strand, [this] { Tell(); }) {}
 
+  // As in replica::Replica. It is also asked while an elected replica does not serve yet.
+  bool YieldsTo(const replica::FollowRequest& request);
   // A feed that was accepted hears of what moves until Unfollow or OnStopped; a newer one of the
   // same node stops the older.
   replica::FollowAnswer Follow(const replica::FollowRequest& request,

@@ -27,6 +27,18 @@ std::optional<Offset> EndBeforeMisjudgedRange(const log::Log& log, const Bytes& 
   return last->from;
 }
 
+// A leader that may have lost its last records decides by this whether the follower can replace it.
+void DescribeTail(const log::Log& log, LeaderEpoch last_epoch, node::v1::Follow* follow) {
+  for (const log::Damage& damage : log.damages()) {
+    follow->set_corrupt_end(std::max(follow->corrupt_end(), damage.to.value()));
+  }
+  if (last_epoch <= LeaderEpoch(0)) return;
+  if (const auto previous = log.epochs().EndOf(last_epoch - 1, log.end())) {
+    follow->set_previous_epoch(previous->epoch.value());
+    follow->set_previous_epoch_end(previous->end.value());
+  }
+}
+
 }  // namespace
 
 StreamKey Following::KeyFor(NodeId leader) const {
@@ -112,6 +124,7 @@ void Following::SendFollow() {
   // Retention may have gone on since.
   follow->set_log_start(replica_.log->start().value());
   follow->set_clean_end(replica_.clean_end.value());
+  DescribeTail(*replica_.log, request.last_epoch, follow);
   clean_end_told_ = replica_.clean_end;
   if (connected_) streams_->Send(*connected_, std::move(message));
   held_follow_.reset();

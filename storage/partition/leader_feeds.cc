@@ -228,7 +228,10 @@ void FeedStream::Follow(const node::v1::Follow& follow) {
                       .last_epoch = LeaderEpoch(follow.last_epoch()),
                       .flushed = Offset(follow.flushed()),
                       .start = Offset(follow.log_start()),
-                      .clean_end = Offset(follow.clean_end())});
+                      .clean_end = Offset(follow.clean_end()),
+                      .corrupt_end = Offset(follow.corrupt_end()),
+                      .previous_epoch = LeaderEpoch(follow.previous_epoch()),
+                      .previous_epoch_end = Offset(follow.previous_epoch_end())});
 }
 
 void FeedStream::Resume(const PartitionId& id) {
@@ -249,6 +252,9 @@ void FeedStream::ResumeAll() {
 
 void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowRequest& request) {
   const PartitionId& id = name.partition;
+  if (Partition* local = shared_->find(id); local && local->feeds().YieldsTo(request)) {
+    return Send(RefusedMessage(name, ErrorCode::kNotLeaderOrFollower, Offset(0)));
+  }
   Partition* partition = FindLeading(id);
   if ((!partition || partition->leading() < name.epoch) && shared_->may_lead(id, name.epoch)) {
     if (deferred_.empty()) deferred_timer_.Set(shared_->host.clock.Now() + kDeferredReviewedEvery);

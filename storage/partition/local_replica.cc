@@ -90,6 +90,11 @@ Refusal LocalReplica::NotLeader() const {
     return {ErrorCode::kNotLeaderOrFollower, Text(id, " is changing its leader")};
   const NodeId leader = wanted.assignment.leader;
   if (leader == kNoNode) return {ErrorCode::kNotLeaderOrFollower, Text(id, " has no leader now")};
+  if (leader == self && rules && rules->is_loss_in_doubt()) {
+    return {ErrorCode::kNotLeaderOrFollower,
+            Text("node ", self, " may have lost the last records of ", id,
+                 ", and waits for a replica that has them; start the other replicas")};
+  }
   if (leader == self) {
     return {ErrorCode::kNotLeaderOrFollower, Text("node ", self, " is about to lead ", id)};
   }

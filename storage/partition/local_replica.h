@@ -68,6 +68,8 @@ class PartitionHooks {
   // To be sent on the present session with the controller, once; dropped where there is none, for
   // SessionRenewed asks again. The grant is a new PartitionState; a refusal goes to IsrRefused.
   virtual void AskIsr(const node::v1::ChangeIsr& ask) = 0;
+  // Asks the controller to take the leader out of the ISR, if it still leads in that epoch.
+  virtual void Resign(const PartitionId&, LeaderEpoch) {}
   // Its log is open: it can serve.
   virtual void Opened(const PartitionId&) {}
   virtual void HighWatermarkRaised(const PartitionId& partition, Offset high_watermark) = 0;

@@ -18,6 +18,12 @@ bool AwaitsRebuild(const log::Log& log) {
   return log.transactions().has_missed() && log.damages().empty();
 }
 
+replica::LossEvidence EvidenceIn(const log::Log& log) {
+  using enum replica::LossEvidence;
+  if (log.truncated_tail() == log::TruncatedTail::kNothing) return kNone;
+  return log.truncated_tail() == log::TruncatedTail::kTorn ? kWeak : kStrong;
+}
+
 }  // namespace
 
 Partition::Partition(host::Host host, PartitionId id, NodeId self, std::string folder,
@@ -87,11 +93,15 @@ void Partition::ApplyWanted() {
   has_wanted_ = !markers;
   replica::Assignment assignment = WantedAssignment();
   if (has_wanted_) assignment.leader = kNoNode;
+  const bool has_led = replica_.rules->leads();
   replica_.rules->Apply(assignment, replica_.Now());
+  if (const auto loss = suspected_loss(); loss && !has_led && replica_.rules->leads()) {
+    LOG(ERROR) << id() << " may have lost acknowledged records from offset " << loss->from << " on";
+  }
   if (must_restart && remote_restart_.Prepare()) replica_.rules->RestartAtRemoteEnd();
   if (must_truncate) replica_.rules->Truncate(kept_end);
+  missing_markers_ = markers.value_or(std::vector<records::Marker>());
   Settle();
-  if (markers) std::ranges::for_each(*markers, [this](const auto& each) { AppendLost(each); });
   following_.FollowPlace();
   following_.FollowStart();
   deletions_.Advance();
@@ -144,7 +154,7 @@ void Partition::Opened(Result<std::unique_ptr<log::Log>> opened) {
     replica_.log = std::move(*opened);
     if (!replica_.rules) {
       replica_.rules.emplace(replica_.self, config_, replica_.positions(), replica_.Now(),
-                             known_high_watermark_);
+                             known_high_watermark_, EvidenceIn(*log()));
     }
     replica_.LocalMoved();
   }
@@ -231,6 +241,10 @@ void Partition::Settle() {
     std::visit([this](const auto& e) { CarryOut(e); }, effect);
   }
   LeadershipMayHaveChanged();
+  if (leads()) {
+    for (const records::Marker& marker : std::exchange(missing_markers_, {})) AppendLost(marker);
+  }
+  if (is_open() && !replica_.rules->is_loss_in_doubt()) replica_.log->ForgetTruncatedTail();
   appends_.AnswerSafe();
   handover_.Review();
   deletions_.AnswerDone();
@@ -260,6 +274,12 @@ void Partition::CarryOut(const replica::AskIsr& effect) {
     auto last = std::exchange(isr_ask_, std::nullopt);
     if (!replica_.is_closing) hooks_->AskIsr(*last);
   }));
+}
+
+void Partition::CarryOut(const replica::Resign& effect) {
+  LOG(WARNING) << id() << " resigns in favour of node " << effect.successor
+               << ", whose log continues beyond offset " << log()->end();
+  hooks_->Resign(id(), effect.leader_epoch);
 }
 
 void Partition::CarryOut(const replica::TruncateTo& effect) {
@@ -316,7 +336,7 @@ void Partition::CutDone(Result<void> cut) {
 void Partition::LeadershipMayHaveChanged() {
   std::optional<LeaderEpoch> leads;
   const replica::Replica& rules = *replica_.rules;
-  if (rules.leads() && !replica_.failure && !replica_.is_closing) {
+  if (rules.serves() && !replica_.failure && !replica_.is_closing) {
     leads = rules.assignment().leader_epoch;
   }
   if (leads == replica_.leading) return;
@@ -457,6 +477,14 @@ void Partition::Prepend(log::Prefix prefix, Callback<void(Result<void>)> done) {
 
 Offset Partition::high_watermark() const {
   return replica_.rules ? replica_.rules->high_watermark() : known_high_watermark_;
+}
+
+Offset Partition::high_watermark_to_save() const {
+  return replica_.rules ? replica_.rules->high_watermark_to_save() : known_high_watermark_;
+}
+
+std::optional<replica::SuspectedLoss> Partition::suspected_loss() const {
+  return replica_.rules ? replica_.rules->suspected_loss() : std::nullopt;
 }
 
 log::Log* Partition::settled_log() const {

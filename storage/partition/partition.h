@@ -168,6 +168,9 @@ class Partition : private log::LogEvents {
   // Where the log lies on the host's disk.
   const std::string& folder() const { return folder_; }
   Offset high_watermark() const;
+  // As in replica::Replica.
+  Offset high_watermark_to_save() const;
+  std::optional<replica::SuspectedLoss> suspected_loss() const;
 
   // To be called now and then: lets the log delete what it need not keep, up to the high watermark.
   void Upkeep(std::optional<WallTime> now);
@@ -211,6 +214,7 @@ class Partition : private log::LogEvents {
   void Settle();
   void CarryOut(const replica::RaiseHighWatermark& effect);
   void CarryOut(const replica::AskIsr& effect);
+  void CarryOut(const replica::Resign& effect);
   void CarryOut(const replica::TruncateTo& effect);
   void CarryOut(const replica::RestartAt& effect);
   // What concerns the stream from the leader.
@@ -243,6 +247,8 @@ class Partition : private log::LogEvents {
   SharedLog shared_log_;
   RemoteRestart remote_restart_;
   LostMarkers lost_markers_;
+  // They are appended as soon as the replica serves as leader.
+  std::vector<records::Marker> missing_markers_;
 
   bool has_wanted_ = false;
   // With which the log was opened.

@@ -40,6 +40,8 @@ struct Assignment {
   std::optional<RemoteEnd> remote = {};
   // Replicas outside the ISR get records at a limited rate.
   bool is_throttled = false;
+  // They are not in the ISR, but have every committed record (KIP-966).
+  std::set<NodeId> eligible_leaders = {};
   bool operator==(const Assignment&) const = default;
 
   // Of the two ends of a log, the one that counts.

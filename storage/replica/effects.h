@@ -24,6 +24,12 @@ struct AskIsr {
   std::set<NodeId> stalled = {};
   bool operator==(const AskIsr&) const = default;
 };
+// The leader leaves the ISR, so that the controller elects its only other member.
+struct Resign {
+  LeaderEpoch leader_epoch;
+  NodeId successor;
+  bool operator==(const Resign&) const = default;
+};
 // Be connected to this node, and say StreamOpened when that is so; Disconnect ends it.
 struct Connect {
   NodeId leader;
@@ -53,7 +59,7 @@ struct RestartAt {
   Offset start;
   bool operator==(const RestartAt&) const = default;
 };
-using Effect = std::variant<RaiseHighWatermark, AskIsr, Connect, Disconnect, FollowFrom,
+using Effect = std::variant<RaiseHighWatermark, AskIsr, Resign, Connect, Disconnect, FollowFrom,
                             Acknowledge, TruncateTo, RestartAt>;
 
 }  // namespace weir::replica

@@ -20,6 +20,11 @@ struct FollowRequest {
   Offset start{0};
   // Up to where it is compacted.
   Offset clean_end{0};
+  // Where its last corrupt range ends.
+  Offset corrupt_end{0};
+  // The epoch before `last_epoch` in its log, and where that ends.
+  LeaderEpoch previous_epoch = kNoLeaderEpoch;
+  Offset previous_epoch_end{0};
 };
 
 // What a follower says when it stops following. Neither holds for a stream that breaks.

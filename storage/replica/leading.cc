@@ -59,11 +59,13 @@ std::optional<Diverging> WhereDiverging(const ReplicaState& state, const LeaderE
 
 void Leading::Apply(ReplicaState& state) {
   followers_.Apply(state);
+  if (state.unverified_end) state.unverified_end->Lead(state.assignment, state.now);
   Review(state);
 }
 
 void Leading::LocalMoved(ReplicaState& state, const Positions& before) {
   CHECK_GE(state.positions.end.value(), before.end.value());
+  if (state.positions.end > before.end) state.unverified_end.reset();
   if (state.positions.written > before.written) followers_.Wrote(state, before.written);
   Review(state);
 }
@@ -71,7 +73,28 @@ void Leading::LocalMoved(ReplicaState& state, const Positions& before) {
 void Leading::Review(ReplicaState& state) const {
   // In this order: who has left no longer holds the high watermark, which then judges who may join.
   RaiseHighWatermark(state);
-  ReviewIsr(state);
+  if (!ReviewSuccession(state)) ReviewIsr(state);
+}
+
+// The successor has all of this log, so it may join the ISR without following.
+bool Leading::ReviewSuccession(ReplicaState& state) const {
+  if (!state.unverified_end) return false;
+  UnverifiedEnd& unverified = *state.unverified_end;
+  const Assignment& record = state.assignment;
+  if (const auto from = unverified.GiveUpIfDue(record, state.positions, state.now)) {
+    state.given_up = {*from, state.now};
+  }
+  const NodeId successor = unverified.Successor(record);
+  const std::set<NodeId> pair = {state.self, successor};
+  if (successor == kNoNode || !MayAsk(state)) return unverified.IsSuspended(record);
+  if (record.isr == pair) {
+    state.effects.push_back(Resign{record.leader_epoch, successor});
+  } else {
+    const AskIsr ask = AskFor(state, pair);
+    state.pending_isr.Ask(ask);
+    state.effects.push_back(ask);
+  }
+  return true;
 }
 
 void Leading::RaiseHighWatermark(ReplicaState& state) const {
@@ -91,8 +114,7 @@ void Leading::RaiseHighWatermark(ReplicaState& state) const {
 }
 
 void Leading::ReviewIsr(ReplicaState& state) const {
-  if (state.pending_isr.asked() || state.now < ask_not_before_) return;
-  if (!state.assignment.replicas.at(state.self).active) return;
+  if (!MayAsk(state) || !state.assignment.replicas.at(state.self).active) return;
   const std::set<NodeId> desired = DesiredIsr(state);
   const std::set<NodeId> stalled = followers_.Stalled(state);
   if (desired == state.assignment.isr && stalled.empty()) return;
@@ -133,7 +155,20 @@ void Leading::IsrRefused(ReplicaState& state) {
   // A slow disk stalls many partitions for long, and each of their requests is refused.
   const int factor = followers_.Stalled(state).empty() ? 1 : 5;
   ask_not_before_ = state.now + factor * state.config.ask_backoff;
+  // A successor that cannot join, such as one with a hung disk, must not suspend the leader.
+  if (auto& unverified = state.unverified_end) {
+    unverified->Forget(unverified->Successor(state.assignment));
+  }
   RaiseHighWatermark(state);
+}
+
+// The follower repeats its request until it leads, which also repeats a resignation that was lost.
+bool Leading::YieldsTo(ReplicaState& state, const FollowRequest& request) const {
+  if (!state.unverified_end || WhyNotFollowed(state, followers_, request)) return false;
+  const auto comparison = state.unverified_end->Compare(state.assignment, state.positions, request);
+  if (comparison == UnverifiedEnd::Comparison::kConfirmed) state.unverified_end.reset();
+  ReviewSuccession(state);
+  return comparison == UnverifiedEnd::Comparison::kLonger;
 }
 
 FollowAnswer Leading::FollowerFollows(ReplicaState& state, const FollowRequest& request,
@@ -184,9 +219,10 @@ Instant Leading::HandsOverUntil(const std::set<NodeId>& isr) const {
 }
 
 Instant Leading::NextDeadline(const ReplicaState& state) const {
-  const Instant lag = followers_.NextLag(state);
+  Instant next = followers_.NextLag(state);
+  if (state.unverified_end) next = std::min(next, state.unverified_end->NextDeadline(state.now));
   const bool may_ask_later = !state.pending_isr.asked() && ask_not_before_ > state.now;
-  return may_ask_later ? std::min(lag, ask_not_before_) : lag;
+  return may_ask_later ? std::min(next, ask_not_before_) : next;
 }
 
 }  // namespace weir::replica

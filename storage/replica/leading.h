@@ -29,6 +29,8 @@ class Leading {
   // The controller has refused the ISR that was asked for.
   void IsrRefused(ReplicaState& state);
 
+  // As in Replica.
+  bool YieldsTo(ReplicaState& state, const FollowRequest& request) const;
   FollowAnswer FollowerFollows(ReplicaState& state, const FollowRequest& request,
                                const LeaderEpochs& epochs);
   void FollowerAcked(ReplicaState& state, NodeId node, Offset appended, Offset flushed);
@@ -51,6 +53,11 @@ class Leading {
                    const LeaderEpochs& epochs) const;
   void RaiseHighWatermark(ReplicaState& state) const;
   void ReviewIsr(ReplicaState& state) const;
+  // Whether it is suspended, so that the ISR is not reviewed as usual.
+  bool ReviewSuccession(ReplicaState& state) const;
+  bool MayAsk(const ReplicaState& state) const {
+    return !state.pending_isr.asked() && state.now >= ask_not_before_;
+  }
   Offset CommittedEnd(const ReplicaState& state) const;
   std::set<NodeId> DesiredIsr(const ReplicaState& state) const;
   AskIsr AskFor(const ReplicaState& state, const std::set<NodeId>& isr) const;

@@ -17,7 +17,7 @@ void CheckLawful(const Positions& p) {
 }  // namespace
 
 Replica::Replica(NodeId self, ReplicaConfig config, Positions positions, Instant now,
-                 Offset known_high_watermark)
+                 Offset known_high_watermark, LossEvidence evidence)
     : state_{.self = self,
              .config = config,
              .positions = positions,
@@ -25,6 +25,8 @@ Replica::Replica(NodeId self, ReplicaConfig config, Positions positions, Instant
              .last_follow_id = now.ns,
              .now = now} {
   CheckLawful(positions);
+  if (known_high_watermark > positions.end) evidence = LossEvidence::kStrong;
+  state_.unverified_end.emplace(evidence, known_high_watermark);
 }
 
 void Replica::Apply(const Assignment& assignment, Instant now) {
@@ -37,6 +39,12 @@ void Replica::Apply(const Assignment& assignment, Instant now) {
   const bool is_same_reign =
       before.leader == assignment.leader && before.leader_epoch == assignment.leader_epoch;
   state_.pending_isr.RecordIs(assignment.partition_epoch);
+  // A leader admits only followers that have caught up, but an eligible one can be elected earlier.
+  const bool has_caught_up =
+      following() && following()->is_reconciled() && assignment.isr.contains(state_.self) &&
+      (assignment.leader != state_.self || !before.eligible_leaders.contains(state_.self));
+  // With `cache`, a crash may lose committed records, and costs the replica its eligibility.
+  if (has_caught_up || !assignment.flush) state_.unverified_end.reset();
   const bool is_replica = assignment.replicas.contains(state_.self);
 
   if (!is_replica || assignment.leader == kNoNode) {
@@ -109,6 +117,11 @@ Instant Replica::NextDeadline() const {
   if (leading()) return leading()->NextDeadline(state_);
   if (following()) return following()->NextDeadline(state_);
   return Instant::Never();
+}
+
+bool Replica::YieldsTo(const FollowRequest& request, Instant now) {
+  state_.now = now;
+  return leads() && leading()->YieldsTo(state_, request);
 }
 
 FollowAnswer Replica::FollowerFollows(const FollowRequest& request, const LeaderEpochs& epochs,
@@ -190,6 +203,25 @@ void Replica::LeaderRefuses(LeaderEpoch epoch, int64_t follow_id, ErrorCode code
   if (Following* heard = Hears(epoch, follow_id)) heard->LeaderRefuses(state_, code, leader_start);
 }
 
+bool Replica::serves() const {
+  const std::optional<UnverifiedEnd>& unverified = state_.unverified_end;
+  return leads() && !(unverified && unverified->IsSuspended(state_.assignment));
+}
+
+bool Replica::is_loss_in_doubt() const {
+  return state_.unverified_end && state_.unverified_end->has_strong_evidence();
+}
+
+std::optional<SuspectedLoss> Replica::suspected_loss() const {
+  return is_loss_in_doubt() ? SuspectedLoss{state_.positions.end} : state_.given_up;
+}
+
+Offset Replica::high_watermark_to_save() const {
+  const std::optional<UnverifiedEnd>& unverified = state_.unverified_end;
+  const Offset saved = unverified ? unverified->saved_high_watermark() : Offset(0);
+  return is_loss_in_doubt() && saved > state_.positions.end ? saved : state_.high_watermark;
+}
+
 bool Replica::is_cutting() const {
   if (const auto* offline = std::get_if<Offline>(&role_)) return offline->is_cutting;
   return following() && following()->is_cutting();
@@ -232,7 +264,7 @@ void Replica::Promised(Offset end) {
 }
 
 Instant Replica::HandsOverUntil(const std::set<NodeId>& isr) const {
-  if (leading()) return leading()->HandsOverUntil(isr);
+  if (leading()) return serves() ? leading()->HandsOverUntil(isr) : Instant();
   return following() && isr.contains(state_.self) ? following()->FedUntil() : Instant();
 }
 

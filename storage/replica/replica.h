@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 #include <variant>
@@ -29,7 +30,7 @@ class Replica {
   // answers a Follow of theirs is then known as such. `known_high_watermark` is what an earlier
   // process had: a lower bound, as far as the log still goes.
   Replica(NodeId self, ReplicaConfig config, Positions positions, Instant now,
-          Offset known_high_watermark = Offset(0));
+          Offset known_high_watermark = Offset(0), LossEvidence evidence = LossEvidence::kNone);
 
   // The partition's record, or the registration of one of its nodes, has changed. A record older
   // than the present one is ignored.
@@ -44,6 +45,9 @@ class Replica {
   // The cut that was asked for is done.
   void Cut(const Positions& positions, Instant now);
 
+  // As leader, before FollowerFollows. True if the follower may have committed records that this
+  // log has lost, and must not be told to truncate them.
+  bool YieldsTo(const FollowRequest& request, Instant now);
   // As leader. `epochs` are the local log's.
   FollowAnswer FollowerFollows(const FollowRequest& request, const LeaderEpochs& epochs,
                                Instant now);
@@ -79,6 +83,13 @@ class Replica {
   std::vector<Effect> TakeEffects() { return std::exchange(state_.effects, {}); }
 
   bool leads() const { return leading() != nullptr; }
+  // It leads, and neither waits for other replicas nor gives way to a longer log.
+  bool serves() const;
+  std::optional<SuspectedLoss> suspected_loss() const;
+  // The log probably lacks acknowledged records, which another replica may still supply.
+  bool is_loss_in_doubt() const;
+  // While a loss is in doubt, the next process must find the same evidence.
+  Offset high_watermark_to_save() const;
   // The role waits for a cut of the local log.
   bool is_cutting() const;
   const Assignment& assignment() const { return state_.assignment; }

@@ -229,6 +229,7 @@ class World {
 
   void Do(int, const RaiseHighWatermark&) {}
   void Do(int n, const AskIsr& ask) { nodes_[n].asks.push_back(ask); }
+  void Do(int, const Resign&) { FAIL() << "no leader here compares logs"; }
   void Do(int n, const Connect& effect) {
     nodes_[n].streams[effect.leader.value()] = {};
     nodes_[n].replica->StreamOpened(now_);

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "common/base/ids.h"
@@ -12,7 +13,9 @@
 #include "storage/replica/assignment.h"
 #include "storage/replica/effects.h"
 #include "storage/replica/pending_isr.h"
+#include "storage/replica/positions.h"
 #include "storage/replica/remote_end.h"
+#include "storage/replica/unverified_end.h"
 
 namespace weir::replica {
 
@@ -29,17 +32,6 @@ struct ReplicaConfig {
   Duration follow_expected_within = std::chrono::seconds(1);
 };
 
-// The local log, as far as the rules care. Invariant: start <= durable <= written <= end.
-struct Positions {
-  Offset start;
-  Offset end;
-  Offset written;
-  Offset durable;
-  // Of the last batch; kNoLeaderEpoch where there is none.
-  LeaderEpoch last_epoch = kNoLeaderEpoch;
-  bool operator==(const Positions&) const = default;
-};
-
 struct ReplicaState {
   const NodeId self;
   const ReplicaConfig config = {};
@@ -53,6 +45,9 @@ struct ReplicaState {
   Instant now = {};
   PendingIsr pending_isr = {};
   std::vector<Effect> effects = {};
+  // Nothing once the replica has caught up, has appended as leader, or has had its end confirmed.
+  std::optional<UnverifiedEnd> unverified_end = {};
+  std::optional<SuspectedLoss> given_up = {};
 
   // One past what is safe on this replica alone, as the topic's durability counts.
   Offset counted() const { return assignment.Counted(positions.written, positions.durable); }

@@ -50,6 +50,21 @@ void AddDamagedReplicas(const partition::Healer& healer, HealthReport& report) {
   }
 }
 
+void AddSuspectedLosses(const HealthReporter::Sources& sources, Instant now, HealthReport& report) {
+  constexpr Duration kGivenUpReportedFor = std::chrono::hours(24);
+  for (const auto& [id, loss] : sources.partitions.SuspectedLosses()) {
+    // A follower copies what it lacks.
+    const metadata::Partition* record = sources.catalog.image().partitions.Find(id);
+    const bool leads = record != nullptr && record->leader == sources.node;
+    if (loss.given_up_at ? now - *loss.given_up_at >= kGivenUpReportedFor : !leads) continue;
+    HealthReport::SuspectedLoss* out = report.add_suspected_losses();
+    partition::PutId(id, out);
+    out->set_start_offset(loss.from.value());
+    out->set_is_given_up(loss.given_up_at.has_value());
+    if (std::cmp_equal(report.suspected_losses_size(), kPartitionsMax)) break;
+  }
+}
+
 void AddOutdatedClients(kafka::OutdatedClients& clients, Instant now, HealthReport& report) {
   for (const auto& request : clients.Current(now)) {
     const kafka::Api& api = *kafka::ApiWithKey(request.api_key);
@@ -106,6 +121,7 @@ HealthReport HealthReporter::Collect() {
     if (std::cmp_equal(report.slow_handovers_size(), kPartitionsMax)) break;
   }
   AddDamagedReplicas(sources_.healer, report);
+  AddSuspectedLosses(sources_, host_.clock.Now(), report);
   for (const auto& directory : sources_.directories.all()) {
     AddFailedCompactions(directory->cleaner().failures(), report);
   }

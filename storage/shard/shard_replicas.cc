@@ -175,7 +175,12 @@ void ShardReplicas::AskIsr(const node::v1::ChangeIsr& ask) {
   node_.TellNode([session = session_, ask](ShardEvents& node) { node.AskIsr(session, ask); });
 }
 
+void ShardReplicas::Resign(const PartitionId& id, LeaderEpoch epoch) {
+  node_.TellNode([=](ShardEvents& node) { node.FailReplica(id, epoch, /*is_lost=*/false); });
+}
+
 void ShardReplicas::Opened(const PartitionId& partition) {
+  partitions_->Opened(partition);
   for (ReplicaObserver* each : observers_) each->Opened(partition);
   WatchOpening();
 }

@@ -55,6 +55,8 @@ void HighWatermarks::Join(std::vector<HighWatermarks*> shards, HighWatermarks* o
 void HighWatermarks::Watch(std::function<OffsetCheckpoint()> current) {
   CHECK(!current_);
   current_ = std::move(current);
+  // A replica that is created from now on has nothing to do with an earlier one of its partition.
+  known_.clear();
   if (owner_ == this) WriteLater();
   for (Callback<void()>& done : std::exchange(awaiting_watch_, {})) Write(std::move(done));
 }

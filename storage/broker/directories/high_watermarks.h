@@ -30,7 +30,7 @@ class HighWatermarks {
 
   // Without the file, or with one that cannot be read, nothing is known.
   void Read(Callback<void()> done);
-  // As it was read: 0 where it is not known.
+  // As it was read, until Watch: 0 where it is not known.
   Offset Of(const PartitionId& partition) const;
 
   // `shards` are those of the same directory on every shard, and `owner` is the one that writes.

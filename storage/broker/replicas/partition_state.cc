@@ -88,6 +88,7 @@ partition::PartitionState StateOf(const metadata::Image& image, const metadata::
   assignment.leader_epoch = record.leader_epoch;
   assignment.partition_epoch = record.partition_epoch;
   assignment.isr = {record.isr.begin(), record.isr.end()};
+  assignment.eligible_leaders = {record.eligible_leaders.begin(), record.eligible_leaders.end()};
   for (const metadata::Replica& replica : record.replicas) {
     const metadata::Node* node = image.nodes.Find(replica.node);
     replica::Member& member = assignment.replicas[replica.node];

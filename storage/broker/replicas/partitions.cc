@@ -341,6 +341,7 @@ partition::Partition& Partitions::Open(const PartitionId& id, Directory& home,
 }
 
 void Partitions::Drop(const PartitionId& id) {
+  suspecting_.erase(id);
   failed_.Forget(id);
   throttled_.erase(id);
   compacted_.Release(id);
@@ -348,7 +349,7 @@ void Partitions::Drop(const PartitionId& id) {
   const ReplicaMove* move = kept_.MoveOf(id);
   const bool has_moved = move && move->is_paused && move->target == kept_.HomeOf(id);
   if (!has_moved) delayed_.erase(id);
-  const Offset shown = has_moved ? Find(id)->high_watermark() : Offset(0);
+  const Offset shown = has_moved ? Find(id)->high_watermark_to_save() : Offset(0);
   kept_.Leave(id).Close(lifetime_.Bind([this, id, shown](Result<void> closed) {
     if (!closed) LOG(WARNING) << "closing " << id << " to remove it: " << closed.error();
     folders_.Remove(id, kept_.Closed(id), [this, id, shown] {
@@ -360,7 +361,7 @@ void Partitions::Drop(const PartitionId& id) {
 
 void Partitions::OpenAnew(const PartitionId& id) {
   delayed_.erase(id);
-  const Offset high_watermark = kept_.Find(id)->partition->high_watermark();
+  const Offset high_watermark = kept_.Find(id)->partition->high_watermark_to_save();
   compacted_.Release(id);
   kept_.Leave(id).Close(lifetime_.Bind([this, id, high_watermark](const Result<void>&) {
     kept_.Gone(id);
@@ -433,7 +434,7 @@ OffsetCheckpoint Partitions::HighWatermarksIn(const Directory& directory) const 
   OffsetCheckpoint all;
   for (const auto& [id, held] : kept_.here()) {
     if (held.directory != &directory) continue;
-    all.emplace_hint(all.end(), id, held.partition->high_watermark());
+    all.emplace_hint(all.end(), id, held.partition->high_watermark_to_save());
   }
   return all;
 }
@@ -494,6 +495,20 @@ std::vector<PartitionId> Partitions::SlowHandovers() const {
     if (here != nullptr && here->handover().is_slow()) slow.push_back(id);
   }
   return slow;
+}
+
+void Partitions::Opened(const PartitionId& id) {
+  const partition::Partition* here = Find(id);
+  if (here != nullptr && here->suspected_loss()) suspecting_.insert(id);
+}
+
+std::map<PartitionId, replica::SuspectedLoss> Partitions::SuspectedLosses() const {
+  std::map<PartitionId, replica::SuspectedLoss> losses;
+  for (const PartitionId& id : suspecting_) {
+    const partition::Partition* here = Find(id);
+    if (const auto loss = here ? here->suspected_loss() : std::nullopt) losses.emplace(id, *loss);
+  }
+  return losses;
 }
 
 void Partitions::AwaitAllFollowers() {

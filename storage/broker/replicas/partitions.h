@@ -114,6 +114,8 @@ class Partitions {
   Refusal WhyNotLed(const PartitionId& id) const;
 
   std::vector<PartitionId> SlowHandovers() const;
+  void Opened(const PartitionId& id);
+  std::map<PartitionId, replica::SuspectedLoss> SuspectedLosses() const;
   // From now on, acks=1 also waits for an in-sync follower that is far behind the others.
   void AwaitAllFollowers();
   // As in SessionEvents::OnCutOff.
@@ -169,6 +171,8 @@ class Partitions {
   host::OncePerTurn reconcile_more_;
   // Invariant: holds each replica here that is not known to have opened.
   std::set<PartitionId> opening_;
+  // They suspected a loss when they were opened.
+  std::set<PartitionId> suspecting_;
   std::set<PartitionId> throttled_;
   // During a handover or a switch of directories: the last record of each leader that the replica
   // has yet to go through, in order.

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/replica/unverified_end.h"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <ranges>
+#include <sstream>
+#include <string>
+#include <variant>
+
+#include "storage/replica/replica.h"
+
+namespace weir::replica {
+namespace {
+
+using enum LossEvidence;
+
+constexpr NodeId kEligible{2};
+constexpr NodeId kOther{3};
+constexpr Offset kStart{10};
+constexpr Offset kEnd{20};
+
+Positions EndingAt(Offset end) { return {kStart, end, end, end, LeaderEpoch(3)}; }
+
+FollowRequest LogOf(NodeId node, int more_records, int last_epoch = 3) {
+  return {.node = node,
+          .node_epoch = NodeEpoch(node.value()),
+          .leader_epoch = LeaderEpoch(5),
+          .offset = kEnd + more_records,
+          .last_epoch = LeaderEpoch(last_epoch),
+          .flushed = kEnd + more_records,
+          .start = kStart};
+}
+
+// Node 1 has opened a log with offsets 10 to 19 of leader epoch 3, and is elected.
+class Elected {
+ public:
+  explicit Elected(LossEvidence evidence)
+      : replica(NodeId(1), {}, EndingAt(kEnd), Instant(), kStart, evidence) {
+    for (const int node : {1, 2, 3}) record.replicas[NodeId(node)] = {NodeEpoch(node), true};
+    Apply();
+  }
+  void Apply() {
+    ++record.partition_epoch;
+    replica.Apply(record, Instant());
+  }
+  void SetMinimum(int min_isr) {
+    record.min_isr = min_isr;
+    record.eligible_leaders.clear();
+    Apply();
+  }
+  bool YieldsTo(const FollowRequest& request) { return replica.YieldsTo(request, Instant()); }
+  std::string Requests() {
+    std::ostringstream out;
+    for (const Effect& effect : replica.TakeEffects()) {
+      if (const auto* resign = std::get_if<Resign>(&effect)) out << "resign " << resign->successor;
+      if (const auto* ask = std::get_if<AskIsr>(&effect)) {
+        out << "isr";
+        for (const NodeId node : ask->isr | std::views::keys) out << ' ' << node;
+      }
+    }
+    return out.str();
+  }
+  SuspectedLoss Loss() const { return replica.suspected_loss().value_or(SuspectedLoss()); }
+
+  Assignment record{.leader = NodeId(1),
+                    .leader_epoch = LeaderEpoch(5),
+                    .replicas = {},
+                    .isr = {NodeId(1)},
+                    .min_isr = 2,
+                    .eligible_leaders = {kEligible}};
+  Replica replica;
+};
+
+TEST(UnverifiedEnd, AdmitsALongerLogToTheIsrAndResignsWithoutServingInBetween) {
+  Elected t(kNone);
+  EXPECT_TRUE(t.replica.serves());
+  EXPECT_TRUE(t.YieldsTo(LogOf(kEligible, 1, 4)));
+  EXPECT_TRUE(t.YieldsTo(LogOf(kEligible, 1, 4)));
+  EXPECT_EQ(t.Requests(), "isr 1 2");
+  EXPECT_FALSE(t.replica.serves());
+  t.record.isr.insert(kEligible);
+  t.record.eligible_leaders.clear();
+  t.Apply();
+  EXPECT_EQ(t.Requests(), "resign 2");
+  EXPECT_FALSE(t.replica.serves());
+  EXPECT_TRUE(t.YieldsTo(LogOf(kEligible, 1, 4)));
+  EXPECT_EQ(t.Requests(), "resign 2");
+}
+
+TEST(UnverifiedEnd, ServesAgainIfTheSuccessorIsRefused) {
+  Elected t(kNone);
+  ASSERT_TRUE(t.YieldsTo(LogOf(kEligible, 1)));
+  t.replica.IsrRefused(t.record.partition_epoch, ErrorCode::kIneligibleReplica, Instant());
+  EXPECT_TRUE(t.replica.serves());
+}
+
+TEST(UnverifiedEnd, KeepsTheRecordsOfAFollowerThatCannotLeadYet) {
+  Elected t(kNone);
+  t.record.replicas[kEligible].active = false;
+  t.Apply();
+  EXPECT_TRUE(t.YieldsTo(LogOf(kEligible, 1)));
+  EXPECT_EQ(t.Requests(), "");
+  EXPECT_TRUE(t.replica.serves());
+}
+
+TEST(UnverifiedEnd, DoesNotYieldToAnOlderEpochOrToCorruptBatches) {
+  EXPECT_FALSE(Elected(kWeak).YieldsTo(LogOf(kEligible, 1, 2)));
+  FollowRequest request = LogOf(kEligible, 1);
+  request.corrupt_end = kEnd;
+  EXPECT_TRUE(Elected(kStrong).YieldsTo(request));
+  request.corrupt_end = kEnd + 1;
+  EXPECT_FALSE(Elected(kStrong).YieldsTo(request));
+}
+
+TEST(UnverifiedEnd, BringsDeletedRecordsBackOnlyToPreventALikelyLoss) {
+  FollowRequest request = LogOf(kEligible, 1);
+  request.start = Offset(0);
+  EXPECT_FALSE(Elected(kWeak).YieldsTo(request));
+  EXPECT_TRUE(Elected(kStrong).YieldsTo(request));
+}
+
+TEST(UnverifiedEnd, YieldsToAnIneligibleFollowerOnlyIfThatContinuesTheTruncatedLog) {
+  EXPECT_TRUE(Elected(kWeak).YieldsTo(LogOf(kOther, 1)));
+  EXPECT_FALSE(Elected(kNone).YieldsTo(LogOf(kOther, 1)));
+  FollowRequest later = LogOf(kOther, 1, 4);
+  later.previous_epoch = LeaderEpoch(3);
+  later.previous_epoch_end = kEnd;
+  EXPECT_TRUE(Elected(kWeak).YieldsTo(later));
+  later.previous_epoch_end = Offset(19);
+  EXPECT_FALSE(Elected(kWeak).YieldsTo(later));
+}
+
+TEST(UnverifiedEnd, WaitsUntilAnEligibleReplicaConfirmsIt) {
+  Elected t(kStrong);
+  EXPECT_TRUE(t.YieldsTo(LogOf(kOther, 1)));
+  EXPECT_EQ(t.Requests(), "");
+  EXPECT_FALSE(t.replica.serves());
+  EXPECT_FALSE(t.YieldsTo(LogOf(kEligible, 0)));
+  EXPECT_TRUE(t.replica.serves());
+  EXPECT_FALSE(t.replica.suspected_loss());
+}
+
+TEST(UnverifiedEnd, ChoosesTheLongestLogWithoutAnEligibleReplicaAndReportsTheRest) {
+  Elected t(kStrong);
+  t.SetMinimum(3);
+  EXPECT_TRUE(t.YieldsTo(LogOf(kEligible, 1)));
+  EXPECT_TRUE(t.YieldsTo(LogOf(kOther, 2)));
+  EXPECT_EQ(t.Requests(), "isr 1 3");
+  EXPECT_EQ(t.Loss().from, kEnd + 2);
+  EXPECT_TRUE(t.Loss().given_up_at);
+}
+
+TEST(UnverifiedEnd, WaitsTenSecondsForActiveNodesWithAMinimumOfOne) {
+  Elected t(kStrong);
+  t.SetMinimum(1);
+  EXPECT_FALSE(t.replica.serves());
+  ASSERT_EQ(t.replica.NextDeadline(), Instant() + std::chrono::seconds(10));
+  t.replica.Tick(t.replica.NextDeadline());
+  EXPECT_TRUE(t.replica.serves());
+  EXPECT_EQ(t.Loss().from, kEnd);
+}
+
+TEST(UnverifiedEnd, KeepsItsEvidenceWhenTheLogRestartsAtTheRemoteEnd) {
+  Elected t(kStrong);
+  t.record.leader = kNoNode;
+  t.record.remote = RemoteEnd{kEnd + 1, LeaderEpoch(3)};
+  t.Apply();
+  t.replica.RestartAtRemoteEnd();
+  t.replica.Cut({kEnd + 1, kEnd + 1, kEnd + 1, kEnd + 1}, Instant());
+  t.record.leader = NodeId(1);
+  t.Apply();
+  EXPECT_FALSE(t.replica.serves());
+  EXPECT_TRUE(t.YieldsTo(LogOf(kEligible, 2)));
+}
+
+TEST(UnverifiedEnd, DoesNotYieldOnceItHasAppended) {
+  Elected t(kWeak);
+  t.replica.LocalMoved(EndingAt(kEnd + 1), Instant());
+  EXPECT_FALSE(t.YieldsTo(LogOf(kEligible, 2)));
+}
+
+}  // namespace
+}  // namespace weir::replica
