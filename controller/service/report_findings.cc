@@ -170,8 +170,8 @@ void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
               << " on, because the end of its log on node " << report.node_id()
               << " was corrupt or missing. ";
       if (loss.is_given_up()) {
-        message << "It has gone on without a replica that was known to have them. Produce them "
-                   "again if you can, and check that node's disk";
+        message << "It has gone on without a replica that was known to have them. Produce those "
+                   "that are missing again, and check that node's disk";
         AddFinding(findings, Finding::SEVERITY_WARNING, "records_may_be_lost",
                    ResourceName(*partition), message);
         continue;

@@ -12,8 +12,12 @@ namespace {
 
 class FileLog final : public Log {
  public:
-  FileLog(std::shared_ptr<Store> store, host::Disk& disk, TruncatedTail truncated_tail)
-      : store_(std::move(store)), disk_(disk), truncated_tail_(truncated_tail) {}
+  FileLog(std::shared_ptr<Store> store, host::Disk& disk, TruncatedTail truncated_tail,
+          LeaderEpoch truncated_epoch)
+      : store_(std::move(store)),
+        disk_(disk),
+        truncated_tail_(truncated_tail),
+        truncated_epoch_(truncated_epoch) {}
   ~FileLog() override { store_->Abandon(); }
 
   Offset start() const override { return store_->ends().start; }
@@ -102,6 +106,7 @@ class FileLog final : public Log {
   }
   const std::vector<Damage>& damages() const override { return store_->damages(); }
   TruncatedTail truncated_tail() const override { return truncated_tail_; }
+  LeaderEpoch truncated_epoch() const override { return truncated_epoch_; }
   void ForgetTruncatedTail() override {
     if (std::exchange(truncated_tail_, TruncatedTail::kNothing) != TruncatedTail::kCorrupt) return;
     // A marker that stays only causes a false alarm.
@@ -114,6 +119,7 @@ class FileLog final : public Log {
   std::shared_ptr<Store> store_;
   host::Disk& disk_;
   TruncatedTail truncated_tail_;
+  const LeaderEpoch truncated_epoch_;
 };
 
 host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folder,
@@ -128,6 +134,7 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
   }
   TailIndex tail_index = std::move(recovered->tail_index);
   const TruncatedTail truncated = recovered->truncated_tail;
+  const LeaderEpoch truncated_epoch = recovered->truncated_epoch;
   auto store = Store::Make(host, std::move(folder), options, events, std::move(*recovered));
   store->Share(in.recent);
   store->ShareTurns(in.recoveries);
@@ -139,7 +146,8 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
     store->Abandon();
     co_return std::unexpected(done.error().While("opening the log in " + store->folder()));
   }
-  std::unique_ptr<Log> log = std::make_unique<FileLog>(std::move(store), host.disk, truncated);
+  std::unique_ptr<Log> log =
+      std::make_unique<FileLog>(std::move(store), host.disk, truncated, truncated_epoch);
   co_return std::move(log);
 }
 

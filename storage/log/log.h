@@ -291,6 +291,8 @@ class Log {
   // it is forgotten.
   virtual TruncatedTail truncated_tail() const = 0;
   virtual void ForgetTruncatedTail() = 0;
+  // Of the first batch that this opening truncated, or kNoLeaderEpoch.
+  virtual LeaderEpoch truncated_epoch() const = 0;
 
   // Syncs everything and writes the mark of a clean stop, so that the next Open need not scan.
   virtual void Close(Callback<void(Result<void>)> done) = 0;

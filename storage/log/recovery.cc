@@ -565,6 +565,7 @@ void Recovery::Take(const BatchHeader& header, std::string_view batch, Segment& 
 
 host::Task<Result<void>> Recovery::NoteTruncatedTail(FilePointer records, uint64_t from,
                                                      uint64_t to) {
+  found_.truncated_epoch = found_.tail_index.epochs.EpochAt(found_.end).value_or(kNoLeaderEpoch);
   if (folder_.has_corrupt_tail_marker) co_return Result<void>();
   found_.truncated_tail = TruncatedTail::kTorn;
   // The journal restores the first of those batches, or reports it as corrupt.

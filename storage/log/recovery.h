@@ -43,6 +43,7 @@ struct Recovered {
   // The last segment's file is not what it should be: nothing may be written behind it.
   bool last_is_closed = false;
   TruncatedTail truncated_tail = TruncatedTail::kNothing;
+  LeaderEpoch truncated_epoch = kNoLeaderEpoch;
   // How much there was above the recovery point.
   uint64_t scanned_bytes = 0;
 };

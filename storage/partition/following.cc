@@ -125,6 +125,7 @@ void Following::SendFollow() {
   follow->set_log_start(replica_.log->start().value());
   follow->set_clean_end(replica_.clean_end.value());
   DescribeTail(*replica_.log, request.last_epoch, follow);
+  follow->set_is_loss_in_doubt(replica_.rules->is_loss_in_doubt());
   clean_end_told_ = replica_.clean_end;
   if (connected_) streams_->Send(*connected_, std::move(message));
   held_follow_.reset();
@@ -211,6 +212,10 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message, Bytes recor
       if (code == ErrorCode::kOffsetMovedToTieredStorage && replica_.HoldsDamaged()) {
         code = ErrorCode::kKafkaStorageError;
       }
+      // This replica is about to take over, and must not bring deleted records back.
+      if (code == ErrorCode::kLeaderNotAvailable && !replica_.remote_log()) {
+        DeleteBefore(Offset(told.log_start()));
+      }
       rules.LeaderRefuses(LeaderEpoch(told.leader_epoch()), told.follow_id(), code,
                           Offset(told.log_start()), now);
       break;
@@ -260,9 +265,12 @@ void Following::HearNews(const News& news) {
 void Following::FollowStart() {
   const std::optional<LeaderEpoch> epoch = replica_.shared_epoch();
   if (replica_.leading || epoch != replica_.leader_start_epoch) return;
-  log::Log& log = *replica_.log;
   // The log start offset can rise while the leader's local start, which is later, does not.
-  const Offset leaders = replica_.is_draining() ? Offset::Max() : replica_.leader_start;
+  DeleteBefore(replica_.is_draining() ? Offset::Max() : replica_.leader_start);
+}
+
+void Following::DeleteBefore(Offset leaders) {
+  log::Log& log = *replica_.log;
   const Offset start = std::min({leaders, replica_.KeptFrom(), log.written()});
   if (start <= std::max(log.start(), start_followed_)) return;
   start_followed_ = start;

@@ -62,6 +62,7 @@ class Following final : private Follower {
 
   StreamKey KeyFor(NodeId leader) const;
   void SendAck();
+  void DeleteBefore(Offset leaders);
   void SendFollow();
   // In sync or not: who has no room leaves the ISR, and then producers wait for it no longer.
   bool HasNoRoom() const { return replica_.home.room && replica_.home.room->is_scarce(); }

@@ -231,7 +231,8 @@ void FeedStream::Follow(const node::v1::Follow& follow) {
                       .clean_end = Offset(follow.clean_end()),
                       .corrupt_end = Offset(follow.corrupt_end()),
                       .previous_epoch = LeaderEpoch(follow.previous_epoch()),
-                      .previous_epoch_end = Offset(follow.previous_epoch_end())});
+                      .previous_epoch_end = Offset(follow.previous_epoch_end()),
+                      .is_loss_in_doubt = follow.is_loss_in_doubt()});
 }
 
 void FeedStream::Resume(const PartitionId& id) {
@@ -253,7 +254,7 @@ void FeedStream::ResumeAll() {
 void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowRequest& request) {
   const PartitionId& id = name.partition;
   if (Partition* local = shared_->find(id); local && local->feeds().YieldsTo(request)) {
-    return Send(RefusedMessage(name, ErrorCode::kNotLeaderOrFollower, Offset(0)));
+    return Send(RefusedMessage(name, ErrorCode::kLeaderNotAvailable, local->log()->start()));
   }
   Partition* partition = FindLeading(id);
   if ((!partition || partition->leading() < name.epoch) && shared_->may_lead(id, name.epoch)) {

@@ -18,10 +18,11 @@ bool AwaitsRebuild(const log::Log& log) {
   return log.transactions().has_missed() && log.damages().empty();
 }
 
-replica::LossEvidence EvidenceIn(const log::Log& log) {
+replica::LostTail LostTailOf(const log::Log& log) {
   using enum replica::LossEvidence;
-  if (log.truncated_tail() == log::TruncatedTail::kNothing) return kNone;
-  return log.truncated_tail() == log::TruncatedTail::kTorn ? kWeak : kStrong;
+  if (log.truncated_tail() == log::TruncatedTail::kNothing) return {};
+  return {log.truncated_tail() == log::TruncatedTail::kTorn ? kWeak : kStrong,
+          log.truncated_epoch()};
 }
 
 }  // namespace
@@ -154,7 +155,7 @@ void Partition::Opened(Result<std::unique_ptr<log::Log>> opened) {
     replica_.log = std::move(*opened);
     if (!replica_.rules) {
       replica_.rules.emplace(replica_.self, config_, replica_.positions(), replica_.Now(),
-                             known_high_watermark_, EvidenceIn(*log()));
+                             known_high_watermark_, LostTailOf(*log()));
     }
     replica_.LocalMoved();
   }

@@ -81,9 +81,7 @@ bool Leading::ReviewSuccession(ReplicaState& state) const {
   if (!state.unverified_end) return false;
   UnverifiedEnd& unverified = *state.unverified_end;
   const Assignment& record = state.assignment;
-  if (const auto from = unverified.GiveUpIfDue(record, state.positions, state.now)) {
-    state.given_up = {*from, state.now};
-  }
+  if (unverified.GiveUpIfDue(record, state.now)) state.given_up = {state.positions.end, state.now};
   const NodeId successor = unverified.Successor(record);
   const std::set<NodeId> pair = {state.self, successor};
   if (successor == kNoNode || !MayAsk(state)) return unverified.IsSuspended(record);

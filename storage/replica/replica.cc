@@ -17,7 +17,7 @@ void CheckLawful(const Positions& p) {
 }  // namespace
 
 Replica::Replica(NodeId self, ReplicaConfig config, Positions positions, Instant now,
-                 Offset known_high_watermark, LossEvidence evidence)
+                 Offset known_high_watermark, LostTail tail)
     : state_{.self = self,
              .config = config,
              .positions = positions,
@@ -25,8 +25,8 @@ Replica::Replica(NodeId self, ReplicaConfig config, Positions positions, Instant
              .last_follow_id = now.ns,
              .now = now} {
   CheckLawful(positions);
-  if (known_high_watermark > positions.end) evidence = LossEvidence::kStrong;
-  state_.unverified_end.emplace(evidence, known_high_watermark);
+  if (known_high_watermark > positions.end) tail.evidence = LossEvidence::kStrong;
+  state_.unverified_end.emplace(tail, known_high_watermark);
 }
 
 void Replica::Apply(const Assignment& assignment, Instant now) {

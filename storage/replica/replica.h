@@ -30,7 +30,7 @@ class Replica {
   // answers a Follow of theirs is then known as such. `known_high_watermark` is what an earlier
   // process had: a lower bound, as far as the log still goes.
   Replica(NodeId self, ReplicaConfig config, Positions positions, Instant now,
-          Offset known_high_watermark = Offset(0), LossEvidence evidence = LossEvidence::kNone);
+          Offset known_high_watermark = Offset(0), LostTail tail = {});
 
   // The partition's record, or the registration of one of its nodes, has changed. A record older
   // than the present one is ignored.

@@ -22,13 +22,18 @@ bool Continues(const FollowRequest& follower, const Positions& log) {
          (follower.previous_epoch == log.last_epoch && follower.previous_epoch_end >= log.end);
 }
 
+bool IsElectable(const Assignment& record, NodeId node) {
+  return record.isr.contains(node) || record.eligible_leaders.contains(node);
+}
+
 }  // namespace
 
 void UnverifiedEnd::Lead(const Assignment& record, Instant now) {
   if (leader_epoch_ != record.leader_epoch) {
+    // No other leader can have changed the followers' logs between two consecutive epochs.
+    if (leader_epoch_ + 1 != record.leader_epoch) compared_.clear();
     leader_epoch_ = record.leader_epoch;
     online_awaited_until_ = now + kOnlineAwaited;
-    compared_.clear();
   }
   std::erase_if(compared_, [&](const auto& each) {
     const auto member = record.replicas.find(each.first);
@@ -38,42 +43,36 @@ void UnverifiedEnd::Lead(const Assignment& record, Instant now) {
 
 UnverifiedEnd::Comparison UnverifiedEnd::Compare(const Assignment& record, const Positions& log,
                                                  const FollowRequest& follower) {
-  const NodeId node = follower.node;
-  // A successor is no longer eligible once it has joined the ISR.
-  const auto known = compared_.find(node);
-  if (known != compared_.end() && known->second.end) return Comparison::kLonger;
-  const bool is_eligible = record.eligible_leaders.contains(node);
-  if (is_eligible && !IsLonger(follower, log)) return Comparison::kConfirmed;
-  const bool can_replace = CanReplace(record, log, follower);
-  if (follower.node_epoch == record.replicas.at(node).epoch) {
-    compared_[node] = {follower.node_epoch,
-                       can_replace ? std::optional(follower.offset) : std::nullopt, is_eligible};
+  // The follower may have lost the same records.
+  const bool has_all_committed = IsElectable(record, follower.node) && !follower.is_loss_in_doubt &&
+                                 follower.offset >= saved_high_watermark_;
+  if (has_all_committed && !IsLonger(follower, log)) return Comparison::kConfirmed;
+  Compared compared{follower.node_epoch, std::nullopt, has_all_committed};
+  if (CanReplace(record, log, follower)) compared.end = {follower.last_epoch, follower.offset};
+  if (follower.node_epoch == record.replicas.at(follower.node).epoch) {
+    compared_[follower.node] = compared;
   }
-  return can_replace ? Comparison::kLonger : Comparison::kInconclusive;
+  return compared.end ? Comparison::kLonger : Comparison::kInconclusive;
 }
 
 bool UnverifiedEnd::CanReplace(const Assignment& record, const Positions& log,
                                const FollowRequest& follower) const {
   // A leader whose additional batches are corrupt could neither repair nor commit them.
   if (!IsLonger(follower, log) || follower.corrupt_end > log.end) return false;
-  // Deleted records would return, which only a likely loss outweighs. The log start offset of a
-  // tiered partition is in the metadata.
+  // A follower of an earlier version would bring deleted records back, which only a likely loss
+  // outweighs. The log start offset of a tiered partition is in the metadata.
   if (follower.start < log.start && !record.remote && !has_strong_evidence()) return false;
-  if (record.eligible_leaders.contains(follower.node)) return true;
-  if (evidence_ == LossEvidence::kNone || record.isr.contains(follower.node)) return false;
-  return Continues(follower, log);
+  if (IsElectable(record, follower.node)) return true;
+  return tail_.evidence != LossEvidence::kNone && follower.last_epoch >= tail_.epoch &&
+         Continues(follower, log);
 }
 
 NodeId UnverifiedEnd::Successor(const Assignment& record) const {
-  // Any other follower may have only some of the lost records.
-  return Longest(record, /*must_have_all_committed=*/has_strong_evidence());
-}
-
-NodeId UnverifiedEnd::Longest(const Assignment& record, bool must_have_all_committed) const {
   NodeId longest = kNoNode;
-  std::optional<Offset> end;
+  std::optional<LogEnd> end;
   for (const auto& [node, follower] : compared_) {
-    if (must_have_all_committed && !follower.has_all_committed) continue;
+    // Any other follower may have only some of the lost records.
+    if (has_strong_evidence() && !follower.has_all_committed) continue;
     if (!record.replicas.at(node).active || follower.end <= end) continue;
     longest = node;
     end = follower.end;
@@ -81,9 +80,8 @@ NodeId UnverifiedEnd::Longest(const Assignment& record, bool must_have_all_commi
   return longest;
 }
 
-std::optional<Offset> UnverifiedEnd::GiveUpIfDue(const Assignment& record, const Positions& log,
-                                                 Instant now) {
-  if (!has_strong_evidence() || Successor(record) != kNoNode) return std::nullopt;
+bool UnverifiedEnd::GiveUpIfDue(const Assignment& record, Instant now) {
+  if (!has_strong_evidence() || Successor(record) != kNoNode) return false;
   // Below its minimum the partition takes no acks=all anyway, so it also waits for offline nodes.
   const auto is_awaited = [&](const auto& each) {
     const auto& [node, member] = each;
@@ -93,10 +91,9 @@ std::optional<Offset> UnverifiedEnd::GiveUpIfDue(const Assignment& record, const
     return !is_compared &&
            (record.IsUnderMinIsr() || (member.active && now < online_awaited_until_));
   };
-  if (std::ranges::any_of(record.replicas, is_awaited)) return std::nullopt;
-  evidence_ = LossEvidence::kWeak;
-  const NodeId successor = Successor(record);
-  return successor == kNoNode ? log.end : compared_.at(successor).end;
+  if (std::ranges::any_of(record.replicas, is_awaited)) return false;
+  tail_.evidence = LossEvidence::kWeak;
+  return true;
 }
 
 Instant UnverifiedEnd::NextDeadline(Instant now) const {

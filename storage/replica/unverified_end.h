@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "common/base/ids.h"
 #include "common/base/time.h"
@@ -22,6 +23,12 @@ enum class LossEvidence : uint8_t {
   // An ordinary crash leaves the same traces.
   kWeak,
   kStrong,
+};
+
+struct LostTail {
+  LossEvidence evidence = LossEvidence::kNone;
+  // Of the first truncated batch, if that is known.
+  LeaderEpoch epoch = kNoLeaderEpoch;
 };
 
 // Acknowledged records may be missing from this offset on.
@@ -41,10 +48,10 @@ class UnverifiedEnd {
     kInconclusive,
   };
 
-  UnverifiedEnd(LossEvidence evidence, Offset saved_high_watermark)
-      : evidence_(evidence), saved_high_watermark_(saved_high_watermark) {}
+  UnverifiedEnd(LostTail tail, Offset saved_high_watermark)
+      : tail_(tail), saved_high_watermark_(saved_high_watermark) {}
 
-  bool has_strong_evidence() const { return evidence_ == LossEvidence::kStrong; }
+  bool has_strong_evidence() const { return tail_.evidence == LossEvidence::kStrong; }
   Offset saved_high_watermark() const { return saved_high_watermark_; }
 
   // The rest is for a leader, which passes each new record of its partition here first.
@@ -59,24 +66,25 @@ class UnverifiedEnd {
   bool IsSuspended(const Assignment& record) const {
     return has_strong_evidence() || Successor(record) != kNoNode;
   }
-  // Ends the wait if no better replica is to be expected, and returns the offset from which records
-  // may then be lost.
-  std::optional<Offset> GiveUpIfDue(const Assignment& record, const Positions& log, Instant now);
+  // Ends the wait, and returns true, if no better replica is to be expected.
+  bool GiveUpIfDue(const Assignment& record, Instant now);
   Instant NextDeadline(Instant now) const;
 
  private:
+  // A later epoch has replaced the records of an earlier one, however many those are.
+  using LogEnd = std::pair<LeaderEpoch, Offset>;
+
   struct Compared {
     NodeEpoch node_epoch;
     // Only of a longer log.
-    std::optional<Offset> end;
+    std::optional<LogEnd> end;
     bool has_all_committed = false;
   };
 
   bool CanReplace(const Assignment& record, const Positions& log,
                   const FollowRequest& follower) const;
-  NodeId Longest(const Assignment& record, bool must_have_all_committed) const;
 
-  LossEvidence evidence_;
+  LostTail tail_;
   Offset saved_high_watermark_;
   LeaderEpoch leader_epoch_ = kNoLeaderEpoch;
   Instant online_awaited_until_;

@@ -36,8 +36,9 @@ FollowRequest LogOf(NodeId node, int more_records, int last_epoch = 3) {
 // Node 1 has opened a log with offsets 10 to 19 of leader epoch 3, and is elected.
 class Elected {
  public:
-  explicit Elected(LossEvidence evidence)
-      : replica(NodeId(1), {}, EndingAt(kEnd), Instant(), kStart, evidence) {
+  explicit Elected(LossEvidence evidence, Offset saved_high_watermark = kStart, int lost_epoch = 3)
+      : replica(NodeId(1), {}, EndingAt(kEnd), Instant(), saved_high_watermark,
+                {evidence, LeaderEpoch(lost_epoch)}) {
     for (const int node : {1, 2, 3}) record.replicas[NodeId(node)] = {NodeEpoch(node), true};
     Apply();
   }
@@ -114,7 +115,7 @@ TEST(UnverifiedEnd, DoesNotYieldToAnOlderEpochOrToCorruptBatches) {
   EXPECT_FALSE(Elected(kStrong).YieldsTo(request));
 }
 
-TEST(UnverifiedEnd, BringsDeletedRecordsBackOnlyToPreventALikelyLoss) {
+TEST(UnverifiedEnd, YieldsToALowerLogStartOffsetOnlyToPreventALikelyLoss) {
   FollowRequest request = LogOf(kEligible, 1);
   request.start = Offset(0);
   EXPECT_FALSE(Elected(kWeak).YieldsTo(request));
@@ -148,8 +149,50 @@ TEST(UnverifiedEnd, ChoosesTheLongestLogWithoutAnEligibleReplicaAndReportsTheRes
   EXPECT_TRUE(t.YieldsTo(LogOf(kEligible, 1)));
   EXPECT_TRUE(t.YieldsTo(LogOf(kOther, 2)));
   EXPECT_EQ(t.Requests(), "isr 1 3");
-  EXPECT_EQ(t.Loss().from, kEnd + 2);
+  EXPECT_EQ(t.Loss().from, kEnd);
   EXPECT_TRUE(t.Loss().given_up_at);
+}
+
+TEST(UnverifiedEnd, PrefersALaterEpochToMoreRecords) {
+  Elected t(kStrong);
+  t.SetMinimum(1);
+  FollowRequest later = LogOf(kOther, 1, 4);
+  later.previous_epoch = LeaderEpoch(3);
+  later.previous_epoch_end = kEnd;
+  EXPECT_TRUE(t.YieldsTo(LogOf(kEligible, 5)));
+  EXPECT_TRUE(t.YieldsTo(later));
+  EXPECT_EQ(t.Requests(), "isr 1 3");
+}
+
+TEST(UnverifiedEnd, IgnoresRecordsThatTheLostBatchHadReplaced) {
+  EXPECT_FALSE(Elected(kWeak, kStart, /*lost_epoch=*/4).YieldsTo(LogOf(kOther, 5)));
+}
+
+TEST(UnverifiedEnd, IsNotConfirmedByAReplicaThatHasLostRecordsToo) {
+  Elected beyond(kNone, /*saved_high_watermark=*/kEnd + 1);
+  EXPECT_FALSE(beyond.YieldsTo(LogOf(kEligible, 0)));
+  EXPECT_FALSE(beyond.replica.serves());
+  Elected t(kStrong);
+  FollowRequest request = LogOf(kEligible, 0);
+  request.is_loss_in_doubt = true;
+  EXPECT_FALSE(t.YieldsTo(request));
+  EXPECT_TRUE(t.YieldsTo(LogOf(kOther, 1)));
+  EXPECT_EQ(t.Requests(), "isr 1 3");
+}
+
+TEST(UnverifiedEnd, KeepsItsSuccessorWhenTheAdmissionEndsAReassignment) {
+  Elected t(kNone);
+  ASSERT_TRUE(t.YieldsTo(LogOf(kEligible, 1)));
+  ASSERT_EQ(t.Requests(), "isr 1 2");
+  t.record.isr.insert(kEligible);
+  t.record.eligible_leaders.clear();
+  t.record.replicas.erase(kOther);
+  ++t.record.leader_epoch;
+  t.Apply();
+  EXPECT_EQ(t.Requests(), "resign 2");
+  FollowRequest request = LogOf(kEligible, 1);
+  request.leader_epoch = t.record.leader_epoch;
+  EXPECT_TRUE(t.YieldsTo(request));
 }
 
 TEST(UnverifiedEnd, WaitsTenSecondsForActiveNodesWithAMinimumOfOne) {

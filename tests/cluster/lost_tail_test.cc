@@ -44,7 +44,7 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
 
   // The batch is too large for the journal.
   void Write() {
-    written_.emplace_back(150'000, static_cast<char>('a' + written_.size()));
+    written_.emplace_back(150'000, next_letter_++);
     Send("orders", {written_.back()});
   }
   void Kill(NodeId node) {
@@ -76,9 +76,10 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
   void LoseSavedHighWatermark() { LeadersDisk().CorruptByte(broker::kHighWatermarksFile, 0); }
   sim::SimDisk& LeadersDisk() { return cluster_.world().process(NameOf(leader_)).disk(); }
 
-  bool LeaderServes() {
-    return cluster_.node(NameOf(leader_))->Find(FirstPartitionOf("orders"))->leads();
+  partition::Partition& LeadersReplica() {
+    return *cluster_.node(NameOf(leader_))->Find(FirstPartitionOf("orders"));
   }
+  bool LeaderServes() { return LeadersReplica().leads(); }
   Values Findings() {
     const auto health = Call<admin::v1::GetHealthResponse>(cluster_.admin(), "Cluster/GetHealth",
                                                            admin::v1::GetHealthRequest());
@@ -111,6 +112,7 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
   NodeId eligible_;
   NodeId third_;
   Values written_;
+  char next_letter_ = 'a';
 };
 
 TEST_P(LostTail, AnEligibleReplicaWithTheBatchTakesOver) {
@@ -194,6 +196,21 @@ TEST_P(LostTail, ARunningReplicaTakesOverWithAMinimumOfOne) {
   CorruptLastBatch(kMagicByte);
   Start(third_);
   Start(leader_, Duration());
+  ExpectAllRecords();
+}
+
+TEST_P(LostTail, TheSuccessorKeepsDeletedRecordsDeleted) {
+  Kill(third_);
+  Kill(eligible_);
+  bool is_deleted = false;
+  LeadersReplica().DeleteRecords(Offset(1), kPatience,
+                                 [&](const auto& answer) { is_deleted = answer.has_value(); });
+  ASSERT_TRUE(cluster_.world().RunUntil([&] { return is_deleted; }, kPatience));
+  Kill(leader_);
+  CorruptLastBatch(kMagicByte);
+  Start(leader_);
+  Start(eligible_);
+  written_.erase(written_.begin());
   ExpectAllRecords();
 }
 
