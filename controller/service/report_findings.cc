@@ -178,7 +178,7 @@ void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
       }
       message << "It is unavailable until that node has heard from the other replicas, so start "
                  "them. If they will not return, set the topic's min.insync.replicas to 1, which "
-                 "gives up the records that no running replica has";
+                 "may give those records up";
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "leader_lacks_records",
                  ResourceName(*partition), message);
     }

@@ -568,8 +568,10 @@ host::Task<Result<void>> Recovery::NoteTruncatedTail(FilePointer records, uint64
   found_.truncated_epoch = found_.tail_index.epochs.EpochAt(found_.end).value_or(kNoLeaderEpoch);
   if (folder_.has_corrupt_tail_marker) co_return Result<void>();
   found_.truncated_tail = TruncatedTail::kTorn;
-  // The journal restores the first of those batches, or reports it as corrupt.
-  if (!journaled_.empty() && journaled_.back().end > found_.end) co_return Result<void>();
+  // The journal restores its own batches, and reports those before them as corrupt.
+  for (const uint32_t size : SizesFrom(journaled_, found_.end)) from += size;
+  const bool is_gap = !journaled_.empty() && journaled_.front().base > found_.end;
+  if (is_gap || from >= to) co_return Result<void>();
   const auto tail = co_await MarkTailIfCorrupt(&disk_, folder_.path, records, from, to);
   if (!tail) co_return std::unexpected(tail.error().While("examining the tail of " + folder_.path));
   found_.truncated_tail = *tail;

@@ -164,7 +164,12 @@ void Leading::IsrRefused(ReplicaState& state) {
 bool Leading::YieldsTo(ReplicaState& state, const FollowRequest& request) const {
   if (!state.unverified_end || WhyNotFollowed(state, followers_, request)) return false;
   const auto comparison = state.unverified_end->Compare(state.assignment, state.positions, request);
-  if (comparison == UnverifiedEnd::Comparison::kConfirmed) state.unverified_end.reset();
+  if (comparison == UnverifiedEnd::Comparison::kConfirmed) {
+    // The lost batch was not committed, but acks=1 may have acknowledged it.
+    if (state.unverified_end->has_strong_evidence())
+      state.given_up = {state.positions.end, state.now};
+    state.unverified_end.reset();
+  }
   ReviewSuccession(state);
   return comparison == UnverifiedEnd::Comparison::kLonger;
 }

@@ -17,9 +17,12 @@ bool IsLonger(const FollowRequest& follower, const Positions& log) {
 }
 
 // A later last epoch alone does not prove that the follower has all of the log.
-bool Continues(const FollowRequest& follower, const Positions& log) {
-  return follower.last_epoch == log.last_epoch || log.start == log.end ||
-         (follower.previous_epoch == log.last_epoch && follower.previous_epoch_end >= log.end);
+bool Continues(const FollowRequest& follower, const Positions& log, LeaderEpoch lost_epoch) {
+  const auto is_own = [&](LeaderEpoch epoch) {
+    return epoch == log.last_epoch || epoch == lost_epoch;
+  };
+  return is_own(follower.last_epoch) || log.start == log.end ||
+         (is_own(follower.previous_epoch) && follower.previous_epoch_end >= log.end);
 }
 
 bool IsElectable(const Assignment& record, NodeId node) {
@@ -64,7 +67,7 @@ bool UnverifiedEnd::CanReplace(const Assignment& record, const Positions& log,
   if (follower.start < log.start && !record.remote && !has_strong_evidence()) return false;
   if (IsElectable(record, follower.node)) return true;
   return tail_.evidence != LossEvidence::kNone && follower.last_epoch >= tail_.epoch &&
-         Continues(follower, log);
+         Continues(follower, log, tail_.epoch);
 }
 
 NodeId UnverifiedEnd::Successor(const Assignment& record) const {

@@ -140,7 +140,8 @@ TEST(UnverifiedEnd, WaitsUntilAnEligibleReplicaConfirmsIt) {
   EXPECT_FALSE(t.replica.serves());
   EXPECT_FALSE(t.YieldsTo(LogOf(kEligible, 0)));
   EXPECT_TRUE(t.replica.serves());
-  EXPECT_FALSE(t.replica.suspected_loss());
+  // The lost batch may have been acknowledged with acks=1.
+  EXPECT_TRUE(t.Loss().given_up_at);
 }
 
 TEST(UnverifiedEnd, ChoosesTheLongestLogWithoutAnEligibleReplicaAndReportsTheRest) {
@@ -166,6 +167,14 @@ TEST(UnverifiedEnd, PrefersALaterEpochToMoreRecords) {
 
 TEST(UnverifiedEnd, IgnoresRecordsThatTheLostBatchHadReplaced) {
   EXPECT_FALSE(Elected(kWeak, kStart, /*lost_epoch=*/4).YieldsTo(LogOf(kOther, 5)));
+}
+
+TEST(UnverifiedEnd, RecognizesAContinuationByTheEpochOfTheLostBatch) {
+  FollowRequest request = LogOf(kOther, 2, 5);
+  request.previous_epoch = LeaderEpoch(4);
+  request.previous_epoch_end = kEnd + 1;
+  EXPECT_TRUE(Elected(kWeak, kStart, /*lost_epoch=*/4).YieldsTo(request));
+  EXPECT_FALSE(Elected(kWeak).YieldsTo(request));
 }
 
 TEST(UnverifiedEnd, IsNotConfirmedByAReplicaThatHasLostRecordsToo) {

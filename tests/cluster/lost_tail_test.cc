@@ -64,13 +64,15 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
     Kill(leader_);
   }
 
-  void CorruptLastBatch(size_t byte) {
-    sim::SimDisk& disk = LeadersDisk();
-    for (const std::string& file : disk.Files()) {
-      if (!file.ends_with(".log")) continue;
-      const size_t size = disk.Contents(file).size();
-      disk.CorruptByte(file, size - (size / written_.size()) + byte);
+  std::string LeadersSegment() {
+    for (const std::string& file : LeadersDisk().Files()) {
+      if (file.ends_with(".log")) return file;
     }
+    return "";
+  }
+  void CorruptLastBatch(size_t byte) {
+    const size_t size = LeadersDisk().Contents(LeadersSegment()).size();
+    LeadersDisk().CorruptByte(LeadersSegment(), size - (size / written_.size()) + byte);
   }
   // As if the node had crashed right after the acknowledgement.
   void LoseSavedHighWatermark() { LeadersDisk().CorruptByte(broker::kHighWatermarksFile, 0); }
@@ -212,6 +214,23 @@ TEST_P(LostTail, TheSuccessorKeepsDeletedRecordsDeleted) {
   Start(eligible_);
   written_.erase(written_.begin());
   ExpectAllRecords();
+}
+
+TEST_P(LostTail, ACorruptBatchBehindAJournaledOneMakesTheLeaderWait) {
+  Kill(third_);
+  const std::string segment = LeadersSegment();
+  const size_t small_at = LeadersDisk().Contents(segment).size();
+  written_.emplace_back("small");
+  Send("orders", {written_.back()});
+  const size_t large_at = LeadersDisk().Contents(segment).size();
+  Write();
+  cluster_.Kill(NameOf(eligible_));
+  ASSERT_TRUE(
+      cluster_.world().RunUntil([&] { return RecordOf("orders").isr.size() == 1; }, kPatience));
+  cluster_.Kill(NameOf(leader_));
+  for (const size_t at : {small_at, large_at}) LeadersDisk().CorruptByte(segment, at + kMagicByte);
+  LoseSavedHighWatermark();
+  ExpectWaitForEligibleReplica();
 }
 
 TEST_P(LostTail, WhatLooksTornDelaysNothing) {
