@@ -568,10 +568,9 @@ host::Task<Result<void>> Recovery::NoteTruncatedTail(FilePointer records, uint64
   found_.truncated_epoch = found_.tail_index.epochs.EpochAt(found_.end).value_or(kNoLeaderEpoch);
   if (folder_.has_corrupt_tail_marker) co_return Result<void>();
   found_.truncated_tail = TruncatedTail::kTorn;
-  // The journal restores its own batches, and reports those before them as corrupt.
+  // The journal restores these batches, but others may follow that have bypassed it.
   for (const uint32_t size : SizesFrom(journaled_, found_.end)) from += size;
-  const bool is_gap = !journaled_.empty() && journaled_.front().base > found_.end;
-  if (is_gap || from >= to) co_return Result<void>();
+  if (from >= to) co_return Result<void>();
   const auto tail = co_await MarkTailIfCorrupt(&disk_, folder_.path, records, from, to);
   if (!tail) co_return std::unexpected(tail.error().While("examining the tail of " + folder_.path));
   found_.truncated_tail = *tail;

@@ -62,11 +62,12 @@ bool UnverifiedEnd::CanReplace(const Assignment& record, const Positions& log,
                                const FollowRequest& follower) const {
   // A leader whose additional batches are corrupt could neither repair nor commit them.
   if (!IsLonger(follower, log) || follower.corrupt_end > log.end) return false;
-  // A follower of an earlier version would bring deleted records back, which only a likely loss
+  // A follower of an earlier version would bring deleted records back, which only a possible loss
   // outweighs. The log start offset of a tiered partition is in the metadata.
-  if (follower.start < log.start && !record.remote && !has_strong_evidence()) return false;
+  const bool has_evidence = tail_.evidence != LossEvidence::kNone;
+  if (follower.start < log.start && !record.remote && !has_evidence) return false;
   if (IsElectable(record, follower.node)) return true;
-  return tail_.evidence != LossEvidence::kNone && follower.last_epoch >= tail_.epoch &&
+  return has_evidence && follower.last_epoch >= tail_.epoch &&
          Continues(follower, log, tail_.epoch);
 }
 

@@ -115,11 +115,11 @@ TEST(UnverifiedEnd, DoesNotYieldToAnOlderEpochOrToCorruptBatches) {
   EXPECT_FALSE(Elected(kStrong).YieldsTo(request));
 }
 
-TEST(UnverifiedEnd, YieldsToALowerLogStartOffsetOnlyToPreventALikelyLoss) {
+TEST(UnverifiedEnd, YieldsToALowerLogStartOffsetOnlyToPreventAPossibleLoss) {
   FollowRequest request = LogOf(kEligible, 1);
   request.start = Offset(0);
-  EXPECT_FALSE(Elected(kWeak).YieldsTo(request));
-  EXPECT_TRUE(Elected(kStrong).YieldsTo(request));
+  EXPECT_FALSE(Elected(kNone).YieldsTo(request));
+  EXPECT_TRUE(Elected(kWeak).YieldsTo(request));
 }
 
 TEST(UnverifiedEnd, YieldsToAnIneligibleFollowerOnlyIfThatContinuesTheTruncatedLog) {
