@@ -233,6 +233,25 @@ TEST_P(LostTail, ACorruptBatchBehindAJournaledOneMakesTheLeaderWait) {
   ExpectWaitForEligibleReplica();
 }
 
+TEST_P(LostTail, CorruptionThatBeginsBeforeTheJournalMakesTheLeaderWait) {
+  Kill(third_);
+  const std::string segment = LeadersSegment();
+  const size_t begin = LeadersDisk().Contents(segment).size();
+  Write();
+  written_.emplace_back("small");
+  Send("orders", {written_.back()});
+  const size_t end = LeadersDisk().Contents(segment).size() + records::kHeaderBytes;
+  Write();
+  Kill(eligible_);
+  Kill(leader_);
+  for (size_t at = begin; at < end; ++at) LeadersDisk().CorruptByte(segment, at);
+  LoseSavedHighWatermark();
+  Start(leader_);
+  EXPECT_FALSE(LeaderServes());
+  Start(eligible_);
+  ExpectAllRecords();
+}
+
 TEST_P(LostTail, WhatLooksTornDelaysNothing) {
   KillAll(/*does_third_lag=*/true);
   CorruptLastBatch(kOffsetByte);
