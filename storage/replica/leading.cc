@@ -84,7 +84,9 @@ bool Leading::ReviewSuccession(ReplicaState& state) const {
   if (unverified.GiveUpIfDue(record, state.now)) state.given_up = {state.positions.end, state.now};
   const NodeId successor = unverified.Successor(record);
   const std::set<NodeId> pair = {state.self, successor};
-  if (successor == kNoNode || !MayAsk(state)) return unverified.IsSuspended(record);
+  if (successor == kNoNode || !unverified.IsReady(successor, state.now) || !MayAsk(state)) {
+    return unverified.IsSuspended(record);
+  }
   if (record.isr == pair) {
     state.effects.push_back(Resign{record.leader_epoch, successor});
   } else {
@@ -163,7 +165,8 @@ void Leading::IsrRefused(ReplicaState& state) {
 // The follower repeats its request until it leads, which also repeats a resignation that was lost.
 bool Leading::YieldsTo(ReplicaState& state, const FollowRequest& request) const {
   if (!state.unverified_end || WhyNotFollowed(state, followers_, request)) return false;
-  const auto comparison = state.unverified_end->Compare(state.assignment, state.positions, request);
+  const auto comparison =
+      state.unverified_end->Compare(state.assignment, state.positions, request, state.now);
   if (comparison == UnverifiedEnd::Comparison::kConfirmed) {
     // The lost batch was not committed, but acks=1 may have acknowledged it.
     if (state.unverified_end->has_strong_evidence())

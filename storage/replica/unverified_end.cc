@@ -10,6 +10,15 @@ namespace {
 // A replica on an active node follows within moments, unless its own log or disk has failed.
 constexpr Duration kOnlineAwaited = std::chrono::seconds(10);
 
+// A follower of an earlier version never adopts the leader's log start offset.
+constexpr Duration kStartAwaited = std::chrono::seconds(10);
+
+// The log start offset of a tiered partition is in the metadata.
+bool HasDeletedRecords(const FollowRequest& follower, const Assignment& record,
+                       const Positions& log) {
+  return follower.start < log.start && !record.remote;
+}
+
 // A follower with an older last epoch has only records that a later leader has replaced.
 bool IsLonger(const FollowRequest& follower, const Positions& log) {
   return follower.offset > log.end && follower.last_epoch >= log.last_epoch &&
@@ -45,13 +54,19 @@ void UnverifiedEnd::Lead(const Assignment& record, Instant now) {
 }
 
 UnverifiedEnd::Comparison UnverifiedEnd::Compare(const Assignment& record, const Positions& log,
-                                                 const FollowRequest& follower) {
+                                                 const FollowRequest& follower, Instant now) {
   // The follower may have lost the same records.
   const bool has_all_committed = IsElectable(record, follower.node) && !follower.is_loss_in_doubt &&
                                  follower.offset >= saved_high_watermark_;
   if (has_all_committed && !IsLonger(follower, log)) return Comparison::kConfirmed;
   Compared compared{follower.node_epoch, std::nullopt, has_all_committed};
   if (CanReplace(record, log, follower)) compared.end = {follower.last_epoch, follower.offset};
+  if (compared.end && HasDeletedRecords(follower, record, log)) {
+    const auto known = compared_.find(follower.node);
+    const bool is_repeated = known != compared_.end() && known->second.end;
+    compared.start_awaited_until =
+        is_repeated ? known->second.start_awaited_until : now + kStartAwaited;
+  }
   if (follower.node_epoch == record.replicas.at(follower.node).epoch) {
     compared_[follower.node] = compared;
   }
@@ -63,9 +78,9 @@ bool UnverifiedEnd::CanReplace(const Assignment& record, const Positions& log,
   // A leader whose additional batches are corrupt could neither repair nor commit them.
   if (!IsLonger(follower, log) || follower.corrupt_end > log.end) return false;
   // A follower of an earlier version would bring deleted records back, which only a possible loss
-  // outweighs. The log start offset of a tiered partition is in the metadata.
+  // outweighs.
   const bool has_evidence = tail_.evidence != LossEvidence::kNone;
-  if (follower.start < log.start && !record.remote && !has_evidence) return false;
+  if (HasDeletedRecords(follower, record, log) && !has_evidence) return false;
   if (IsElectable(record, follower.node)) return true;
   return has_evidence && follower.last_epoch >= tail_.epoch &&
          Continues(follower, log, tail_.epoch);
@@ -102,7 +117,11 @@ bool UnverifiedEnd::GiveUpIfDue(const Assignment& record, Instant now) {
 
 Instant UnverifiedEnd::NextDeadline(Instant now) const {
   const bool is_due = has_strong_evidence() && now < online_awaited_until_;
-  return is_due ? online_awaited_until_ : Instant::Never();
+  Instant next = is_due ? online_awaited_until_ : Instant::Never();
+  for (const auto& [node, follower] : compared_) {
+    if (now < follower.start_awaited_until) next = std::min(next, follower.start_awaited_until);
+  }
+  return next;
 }
 
 }  // namespace weir::replica

@@ -56,12 +56,17 @@ class UnverifiedEnd {
 
   // The rest is for a leader, which passes each new record of its partition here first.
   void Lead(const Assignment& record, Instant now);
-  Comparison Compare(const Assignment& record, const Positions& log, const FollowRequest& follower);
+  Comparison Compare(const Assignment& record, const Positions& log, const FollowRequest& follower,
+                     Instant now);
   // The follower counts again once it has repeated its request.
   void Forget(NodeId node) { compared_.erase(node); }
 
   // The follower that is to lead instead, or kNoNode.
   NodeId Successor(const Assignment& record) const;
+  // A successor first adopts the leader's log start offset, so that deleted records stay deleted.
+  bool IsReady(NodeId successor, Instant now) const {
+    return now >= compared_.at(successor).start_awaited_until;
+  }
   // It serves nothing meanwhile, because an append would make the logs diverge.
   bool IsSuspended(const Assignment& record) const {
     return has_strong_evidence() || Successor(record) != kNoNode;
@@ -79,6 +84,7 @@ class UnverifiedEnd {
     // Only of a longer log.
     std::optional<LogEnd> end;
     bool has_all_committed = false;
+    Instant start_awaited_until = {};
   };
 
   bool CanReplace(const Assignment& record, const Positions& log,

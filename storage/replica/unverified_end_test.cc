@@ -122,6 +122,30 @@ TEST(UnverifiedEnd, YieldsToALowerLogStartOffsetOnlyToPreventAPossibleLoss) {
   EXPECT_TRUE(Elected(kWeak).YieldsTo(request));
 }
 
+TEST(UnverifiedEnd, AdmitsASuccessorOnceItHasAdoptedTheLogStartOffset) {
+  Elected t(kWeak);
+  FollowRequest request = LogOf(kEligible, 1);
+  request.start = Offset(0);
+  ASSERT_TRUE(t.YieldsTo(request));
+  EXPECT_EQ(t.Requests(), "");
+  EXPECT_FALSE(t.replica.serves());
+  ASSERT_TRUE(t.YieldsTo(LogOf(kEligible, 1)));
+  EXPECT_EQ(t.Requests(), "isr 1 2");
+}
+
+TEST(UnverifiedEnd, WaitsTenSecondsForASuccessorThatKeepsItsLogStartOffset) {
+  Elected t(kWeak);
+  FollowRequest request = LogOf(kEligible, 1);
+  request.start = Offset(0);
+  ASSERT_TRUE(t.YieldsTo(request));
+  ASSERT_TRUE(t.replica.YieldsTo(request, Instant() + std::chrono::seconds(9)));
+  EXPECT_EQ(t.Requests(), "");
+  const Instant due = Instant() + std::chrono::seconds(10);
+  EXPECT_EQ(t.replica.NextDeadline(), due);
+  t.replica.Tick(due);
+  EXPECT_EQ(t.Requests(), "isr 1 2");
+}
+
 TEST(UnverifiedEnd, YieldsToAnIneligibleFollowerOnlyIfThatContinuesTheTruncatedLog) {
   EXPECT_TRUE(Elected(kWeak).YieldsTo(LogOf(kOther, 1)));
   EXPECT_FALSE(Elected(kNone).YieldsTo(LogOf(kOther, 1)));

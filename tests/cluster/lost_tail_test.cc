@@ -74,6 +74,17 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
     const size_t size = LeadersDisk().Contents(LeadersSegment()).size();
     LeadersDisk().CorruptByte(LeadersSegment(), size - (size / written_.size()) + byte);
   }
+  void DeleteFirstBatchAndLoseLast(size_t corrupt_byte) {
+    Kill(third_);
+    Kill(eligible_);
+    bool is_deleted = false;
+    LeadersReplica().DeleteRecords(Offset(1), kPatience,
+                                   [&](const auto& answer) { is_deleted = answer.has_value(); });
+    ASSERT_TRUE(cluster_.world().RunUntil([&] { return is_deleted; }, kPatience));
+    Kill(leader_);
+    CorruptLastBatch(corrupt_byte);
+    written_.erase(written_.begin());
+  }
   // As if the node had crashed right after the acknowledgement.
   void LoseSavedHighWatermark() { LeadersDisk().CorruptByte(broker::kHighWatermarksFile, 0); }
   sim::SimDisk& LeadersDisk() { return cluster_.world().process(NameOf(leader_)).disk(); }
@@ -202,17 +213,24 @@ TEST_P(LostTail, ARunningReplicaTakesOverWithAMinimumOfOne) {
 }
 
 TEST_P(LostTail, TheSuccessorKeepsDeletedRecordsDeleted) {
-  Kill(third_);
-  Kill(eligible_);
-  bool is_deleted = false;
-  LeadersReplica().DeleteRecords(Offset(1), kPatience,
-                                 [&](const auto& answer) { is_deleted = answer.has_value(); });
-  ASSERT_TRUE(cluster_.world().RunUntil([&] { return is_deleted; }, kPatience));
-  Kill(leader_);
-  CorruptLastBatch(kMagicByte);
+  DeleteFirstBatchAndLoseLast(kMagicByte);
   Start(leader_);
   Start(eligible_);
-  written_.erase(written_.begin());
+  ExpectAllRecords();
+}
+
+TEST_P(LostTail, TheLeaderResignsOnlyOnceItsSuccessorHasItsLogStartOffset) {
+  DeleteFirstBatchAndLoseLast(kOffsetByte);
+  LoseSavedHighWatermark();
+  Start(leader_);
+  cluster_.Restart(NameOf(eligible_));
+  ASSERT_TRUE(cluster_.world().RunUntil([&] { return !LeaderServes(); }, kPatience));
+  cluster_.world().process(NameOf(eligible_)).Pause();
+  cluster_.world().RunFor(seconds(1));
+  EXPECT_EQ(RecordOf("orders").leader, leader_);
+  cluster_.Kill(NameOf(eligible_));
+  Start(eligible_);
+  Start(third_);
   ExpectAllRecords();
 }
 
