@@ -143,6 +143,47 @@ TEST(CorruptTail, ALastBatchThatLacksASectorIsATornTail) {
   }
 }
 
+// A small batch between two that bypass the journal, which therefore proves the first one synced.
+class JournaledBetween : public LogFixture {
+ public:
+  static constexpr size_t kSectorBytes = 512;
+  static constexpr size_t kLargeBytes = 40 * kSectorBytes;
+
+  JournaledBetween() : LogFixture({}, 1, Flush::kJournal) {
+    Open();
+    for (const size_t size : {kLargeBytes, size_t{1}, kLargeBytes}) {
+      EXPECT_TRUE(Append(BatchOf(std::string(size, 'a'))));
+      world.RunAll();
+    }
+    log.reset();
+    journal.reset();
+  }
+  void Zero(size_t from, size_t count) {
+    world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)))
+        ->replace(from, count, count, '\0');
+  }
+};
+
+TEST(CorruptTail, KeepsTheBatchesBehindZerosThatTheJournalProvesSynced) {
+  constexpr size_t kSectorBytes = JournaledBetween::kSectorBytes;
+  for (size_t at = kSectorBytes; at < JournaledBetween::kLargeBytes; at += kSectorBytes) {
+    JournaledBetween t;
+    t.Zero(at, kSectorBytes);
+    t.Open();
+    ASSERT_EQ(t.log->end(), Offset(3)) << at;
+    EXPECT_FALSE(t.Read(0, 1)) << at;
+    EXPECT_TRUE(t.Read(2, 3)) << at;
+  }
+}
+
+TEST(CorruptTail, AZeroedHeaderThatTheJournalProvesSyncedIsNoTornTail) {
+  JournaledBetween t;
+  t.Zero(0, JournaledBetween::kSectorBytes);
+  t.Open();
+  EXPECT_EQ(t.log->end(), Offset(2));
+  EXPECT_EQ(t.log->truncated_tail(), TruncatedTail::kCorrupt);
+}
+
 TEST(CorruptTail, IsRestoredFromTheJournal) {
   for (size_t batch = 0; batch < CrashedLog::kBatches; ++batch) {
     for (size_t bit = 0; bit < kStampedBits; ++bit) {

@@ -21,11 +21,12 @@ constexpr int64_t kEnd = 6;
 
 std::string PathOf(std::string_view name) { return std::string(kFolder) + "/" + std::string(name); }
 
-// Three batches bypass the journal, and a sector of the first turns into zeros. They belong to a
-// transaction that the journal aborts, and the second begins a leader epoch.
+// Three batches bypass the journal, and a sector of the first turns into zeros, by default the one
+// with its header. They belong to a transaction that the journal aborts, and the second begins a
+// leader epoch.
 class HoledLog : public LogFixture {
  public:
-  explicit HoledLog(bool compacted = false, uint64_t seed = 1)
+  explicit HoledLog(bool compacted = false, uint64_t seed = 1, size_t zeros_at = 0)
       : LogFixture({.compacted = compacted}, seed, Flush::kJournal) {
     journal_options.backlog_bytes_max = 2000;
     Open();
@@ -40,7 +41,7 @@ class HoledLog : public LogFixture {
     log.reset();
     journal.reset();
     const std::string path = PathOf(RecordsName(Offset(0)));
-    Put(path, std::string(*world.Find(path)).replace(512, 512, 512, '\0'));
+    Put(path, std::string(*world.Find(path)).replace(stored[0].size() + zeros_at, 512, 512, '\0'));
   }
   // Sends one batch at a time, until the log is intact or rejects one.
   void Repair() {
@@ -123,6 +124,26 @@ TEST(LostRange, IsRepairedAfterACrashAtAnyStepOfTheOpening) {
     for (uint64_t i = 0; i < steps; ++i) t.world.RunOne();
     t.Crash();
     t.Open();
+    t.Repair();
+    t.ExpectIntact();
+  }
+}
+
+TEST(LostRange, IsOnlyTheBatchWithTheZerosIfItsHeaderIsIntact) {
+  bool has_opened = false;
+  for (uint64_t steps = 0; !has_opened && !HasFailure(); ++steps) {
+    SCOPED_TRACE(steps);
+    HoledLog t(/*compacted=*/steps % 2 == 0, steps, /*zeros_at=*/512);
+    t.StartOpening([&](const auto&) { has_opened = true; });
+    for (uint64_t i = 0; i < steps; ++i) t.world.RunOne();
+    for (int crashes = 0; crashes < 2; ++crashes) {
+      t.Crash();
+      t.Open();
+    }
+    const auto damage = t.Diagnose();
+    ASSERT_TRUE(damage) << damage.error();
+    EXPECT_EQ(damage->value_or(Damage()).to, Offset(kLostFrom + 1));
+    EXPECT_TRUE(t.Read(kLostFrom + 1, kEnd));
     t.Repair();
     t.ExpectIntact();
   }

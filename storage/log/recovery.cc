@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "storage/log/batch_search.h"
 #include "storage/log/corrupt_tail_marker.h"
 #include "storage/log/files.h"
 #include "storage/log/folder.h"
@@ -17,6 +18,7 @@
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/rot.h"
 #include "storage/log/scan.h"
+#include "storage/log/truncated_tail.h"
 
 namespace weir::log {
 namespace {
@@ -98,6 +100,11 @@ class Recovery {
   // A folder without a checkpoint may be Kafka's, which has no marker.
   bool may_have_gaps() const {
     return folder_.has_gaps_marker || options_.compacted || !folder_.checkpoint;
+  }
+  // The journal takes a batch only once those before it are synced, journaled or deleted.
+  bool was_next_batch_synced() const {
+    return !journaled_.empty() && journaled_.front().base > found_.end &&
+           found_.end >= found_.start;
   }
   Offset recovery_point() const {
     return folder_.checkpoint ? folder_.checkpoint->end : found_.start;
@@ -497,6 +504,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
   while (!end.fault.empty()) {
     if (is_last && Restores(journaled_, found_.end, size - end.position)) break;
     BrokenBatch broken{end.position, size, found_.end, most, SizesFrom(journaled_, found_.end)};
+    broken.was_synced = is_last && was_next_batch_synced();
     auto behind = co_await BehindRot(records, path, std::move(broken), &found_.tail_index);
     if (!behind) co_return std::unexpected(behind.error());
     if (!*behind) break;
@@ -571,9 +579,14 @@ host::Task<Result<void>> Recovery::NoteTruncatedTail(FilePointer records, uint64
   // The journal restores these batches, but others may follow that have bypassed it.
   for (const uint32_t size : SizesFrom(journaled_, found_.end)) from += size;
   if (from >= to) co_return Result<void>();
-  const auto tail = co_await MarkTailIfCorrupt(&disk_, folder_.path, records, from, to);
-  if (!tail) co_return std::unexpected(tail.error().While("examining the tail of " + folder_.path));
-  found_.truncated_tail = *tail;
+  if (!was_next_batch_synced()) {
+    const auto bytes = co_await ReadFile(records, from, std::min(kSearchBytes, to - from));
+    if (!bytes) co_return std::unexpected(bytes.error().While("reading " + folder_.path));
+    if (ClassifyTail(bytes->view(), from) == TruncatedTail::kTorn) co_return Result<void>();
+  }
+  found_.truncated_tail = TruncatedTail::kCorrupt;
+  const auto marked = co_await MarkCorruptTail(&disk_, folder_.path);
+  if (!marked) co_return std::unexpected(marked.error().While("marking " + folder_.path));
   co_return Result<void>();
 }
 

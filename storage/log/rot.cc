@@ -112,7 +112,8 @@ Passed PassCorrupt(std::string_view bytes, const BrokenBatch& broken, OffsetBoun
     // An unwritten sector may have begun in the previous batch.
     const size_t from = at - std::min(at, kUnwrittenBytes);
     at += *size;
-    if (!checked && HasUnwritten(bytes.substr(from, at - from))) return {kUnwrittenSector};
+    const bool may_be_torn = !checked && !broken.was_synced;
+    if (may_be_torn && HasUnwritten(bytes.substr(from, at - from))) return {kUnwrittenSector};
   }
 }
 
@@ -128,20 +129,20 @@ std::optional<WholeBatch> BehindCorrupt(std::string_view bytes, const Passed& pa
 
 // The end of the batch at the front of `bytes`, if it fails its checksum although all of it has
 // reached the disk. The index must confirm its header, because no intact batch behind it does.
-std::optional<WholeBatch> EndOfUnfollowed(std::string_view bytes, uint64_t position, Offset least,
+std::optional<WholeBatch> EndOfUnfollowed(std::string_view bytes, const BrokenBatch& broken,
                                           const TailIndex& index) {
   const auto header = records::ParseHeader(bytes.substr(0, kHeaderBytes));
   if (!header || !records::CheckCounts(*header) || records::ParseBatch(bytes) ||
-      index.gaps.BaseAfter(least) != header->base_offset ||
+      index.gaps.BaseAfter(broken.least) != header->base_offset ||
       index.epochs.EpochAt(header->last_offset()) != header->leader_epoch) {
     return std::nullopt;
   }
   if (CheckedSize(bytes) == bytes.size()) return WholeBatch{bytes.size(), header->end_offset()};
   const size_t size = header->size();
-  if (size > bytes.size() || HasUnwritten(bytes.substr(0, size)) ||
-      LacksLastSector(bytes, size, position)) {
-    return std::nullopt;
-  }
+  if (size > bytes.size()) return std::nullopt;
+  const bool has_zeros =
+      HasUnwritten(bytes.substr(0, size)) || LacksLastSector(bytes, size, broken.position);
+  if (has_zeros && !broken.was_synced) return std::nullopt;
   return WholeBatch{size, header->end_offset()};
 }
 
@@ -169,7 +170,7 @@ host::Task<Result<std::optional<RotEnd>>> BehindRot(FilePointer file, std::strin
     behind = BehindCorrupt(bytes, passed, least, index->gaps);
   }
   if (behind) co_return RotEnd{{position + behind->position, behind->offset}};
-  const std::optional<WholeBatch> alone = EndOfUnfollowed(bytes, position, least, *index);
+  const std::optional<WholeBatch> alone = EndOfUnfollowed(bytes, broken, *index);
   // Next to corruption, a batch may only seem to be torn because its length is corrupt too.
   const bool seems_torn = passed.end == kIncompleteBatch && has_corrupt && !whole && !alone;
   if (passed.end == kUnknownSize || seems_torn) {

@@ -30,6 +30,8 @@ struct BrokenBatch {
   Offset most;
   // The sizes of the first of those batches, as far as the journal has them.
   std::vector<uint32_t> journaled_sizes;
+  // If the place is known to have been synced, zeros behind an intact header are corruption.
+  bool was_synced = false;
 };
 
 // Where the log goes on behind that place, if it is corrupt and not torn. `index` is not null, and

@@ -3,6 +3,8 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "common/host/sleep.h"
@@ -43,6 +45,8 @@ host::Task<Result<void>> JournalReplay::PutBack(Journaled& journaled) {
   }
   if (done) done = co_await appender_.WritePending();
   if (done) done = co_await syncer_.SyncWritten();
+  // Without the journal, the next recovery could take that corruption for a torn tail.
+  if (done && HasUnsavedDamageBefore(tail)) done = co_await recovery_point_.Seal(log_.folds, false);
   if (!done) co_return done;
   if (before < log_.ends.end) {
     LOG(INFO) << log_.folder << " had lost what was appended from offset " << before << " to "
@@ -52,6 +56,13 @@ host::Task<Result<void>> JournalReplay::PutBack(Journaled& journaled) {
   journaled.Forget();
   journaled.EndsAt(log_.ends.end);
   co_return Result<void>();
+}
+
+bool JournalReplay::HasUnsavedDamageBefore(const journal::Tail& tail) const {
+  const std::optional<Checkpoint>& saved = recovery_point_.checkpoint();
+  return !tail.empty() && std::ranges::any_of(log_.damages.all(), [&](const Damage& damage) {
+    return damage.from < tail.front().base && (!saved || damage.to > saved->end);
+  });
 }
 
 host::Task<Result<void>> JournalReplay::PutBackExtent(journal::Extent extent,

@@ -30,6 +30,7 @@ class JournalReplay {
 
  private:
   host::Task<Result<void>> PutBack(Journaled& journaled);
+  bool HasUnsavedDamageBefore(const journal::Tail& tail) const;
   host::Task<Result<void>> PutBackExtent(journal::Extent extent, Journaled& journaled);
   std::string PutBackBatch(const records::BatchHeader& header, Bytes batch, WallTime now);
   host::Task<Result<void>> SkipTo(Offset next, LeaderEpoch next_epoch);
