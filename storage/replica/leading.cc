@@ -81,6 +81,7 @@ bool Leading::ReviewSuccession(ReplicaState& state) const {
   if (!state.unverified_end) return false;
   UnverifiedEnd& unverified = *state.unverified_end;
   const Assignment& record = state.assignment;
+  unverified.TrackSuccessor(record);
   if (unverified.GiveUpIfDue(record, state.now)) state.given_up = {state.positions.end, state.now};
   const NodeId successor = unverified.Successor(record);
   const std::set<NodeId> pair = {state.self, successor};
@@ -158,6 +159,7 @@ void Leading::IsrRefused(ReplicaState& state) {
   // A successor that cannot join, such as one with a hung disk, must not suspend the leader.
   if (auto& unverified = state.unverified_end) {
     unverified->Forget(unverified->Successor(state.assignment));
+    unverified->TrackSuccessor(state.assignment);
   }
   RaiseHighWatermark(state);
 }

@@ -99,6 +99,16 @@ NodeId UnverifiedEnd::Successor(const Assignment& record) const {
   return longest;
 }
 
+void UnverifiedEnd::TrackSuccessor(const Assignment& record) {
+  const NodeId last = unready_successor_;
+  if (last != kNoNode && !(compared_.contains(last) && record.replicas.at(last).active)) {
+    tail_.evidence = LossEvidence::kStrong;
+  }
+  const NodeId next = Successor(record);
+  const bool is_unready = next != kNoNode && compared_.at(next).start_awaited_until != Instant();
+  unready_successor_ = is_unready ? next : kNoNode;
+}
+
 bool UnverifiedEnd::GiveUpIfDue(const Assignment& record, Instant now) {
   if (!has_strong_evidence() || Successor(record) != kNoNode) return false;
   // Below its minimum the partition takes no acks=all anyway, so it also waits for offline nodes.

@@ -67,6 +67,8 @@ class UnverifiedEnd {
   bool IsReady(NodeId successor, Instant now) const {
     return now >= compared_.at(successor).start_awaited_until;
   }
+  // If a successor fails while the leader waits for it, its records are evidence of a loss.
+  void TrackSuccessor(const Assignment& record);
   // It serves nothing meanwhile, because an append would make the logs diverge.
   bool IsSuspended(const Assignment& record) const {
     return has_strong_evidence() || Successor(record) != kNoNode;
@@ -94,6 +96,7 @@ class UnverifiedEnd {
   Offset saved_high_watermark_;
   LeaderEpoch leader_epoch_ = kNoLeaderEpoch;
   Instant online_awaited_until_;
+  NodeId unready_successor_ = kNoNode;
   std::map<NodeId, Compared> compared_;
 };
 

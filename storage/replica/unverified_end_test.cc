@@ -146,6 +146,32 @@ TEST(UnverifiedEnd, WaitsTenSecondsForASuccessorThatKeepsItsLogStartOffset) {
   EXPECT_EQ(t.Requests(), "isr 1 2");
 }
 
+TEST(UnverifiedEnd, WaitsForASuccessorThatFailsBeforeItIsReady) {
+  for (const bool has_restarted : {false, true}) {
+    Elected t(kWeak);
+    FollowRequest request = LogOf(kEligible, 1);
+    request.start = Offset(0);
+    ASSERT_TRUE(t.YieldsTo(request));
+    t.record.replicas[kEligible] = {NodeEpoch(has_restarted ? 9 : 2), has_restarted};
+    t.Apply();
+    EXPECT_FALSE(t.YieldsTo(LogOf(kOther, 0)));
+    EXPECT_FALSE(t.replica.serves());
+    EXPECT_EQ(t.Loss().from, kEnd);
+  }
+}
+
+TEST(UnverifiedEnd, ServesWithoutAFailedSuccessorOnceTheMinimumIsOne) {
+  Elected t(kWeak);
+  FollowRequest request = LogOf(kEligible, 1);
+  request.start = Offset(0);
+  ASSERT_TRUE(t.YieldsTo(request));
+  t.record.replicas[kEligible].active = t.record.replicas[kOther].active = false;
+  t.SetMinimum(1);
+  t.SetMinimum(2);
+  EXPECT_TRUE(t.replica.serves());
+  EXPECT_TRUE(t.Loss().given_up_at);
+}
+
 TEST(UnverifiedEnd, YieldsToAnIneligibleFollowerOnlyIfThatContinuesTheTruncatedLog) {
   EXPECT_TRUE(Elected(kWeak).YieldsTo(LogOf(kOther, 1)));
   EXPECT_FALSE(Elected(kNone).YieldsTo(LogOf(kOther, 1)));
