@@ -151,7 +151,7 @@ class JournaledBetween : public LogFixture {
 
   JournaledBetween() : LogFixture({}, 1, Flush::kJournal) {
     Open();
-    for (const size_t size : {kLargeBytes, size_t{1}, kLargeBytes}) {
+    for (const size_t size : {kLargeBytes, 4 * kSectorBytes, kLargeBytes}) {
       EXPECT_TRUE(Append(BatchOf(std::string(size, 'a'))));
       world.RunAll();
     }
@@ -179,6 +179,25 @@ TEST(CorruptTail, KeepsTheBatchesBehindZerosThatTheJournalProvesSynced) {
 TEST(CorruptTail, AZeroedHeaderThatTheJournalProvesSyncedIsNoTornTail) {
   JournaledBetween t;
   t.Zero(0, JournaledBetween::kSectorBytes);
+  t.Open();
+  EXPECT_EQ(t.log->end(), Offset(2));
+  EXPECT_EQ(t.log->truncated_tail(), TruncatedTail::kCorrupt);
+}
+
+TEST(CorruptTail, AJournaledBatchBehindSyncedZerosIsRestored) {
+  constexpr size_t kSectorBytes = JournaledBetween::kSectorBytes;
+  JournaledBetween t;
+  t.Zero(kSectorBytes, kSectorBytes);
+  t.Zero(JournaledBetween::kLargeBytes + kSectorBytes, kSectorBytes);
+  t.Open();
+  EXPECT_EQ(t.Read(1, 2).value_or(Bytes()).size(),
+            BatchOf(std::string(4 * kSectorBytes, 'a')).size());
+}
+
+TEST(CorruptTail, ZerosThatGoOnFromASyncedBatchAreNoTornTail) {
+  JournaledBetween t;
+  t.Zero(JournaledBetween::kLargeBytes - JournaledBetween::kSectorBytes,
+         2 * JournaledBetween::kSectorBytes);
   t.Open();
   EXPECT_EQ(t.log->end(), Offset(2));
   EXPECT_EQ(t.log->truncated_tail(), TruncatedTail::kCorrupt);

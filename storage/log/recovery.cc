@@ -576,10 +576,12 @@ host::Task<Result<void>> Recovery::NoteTruncatedTail(FilePointer records, uint64
   found_.truncated_epoch = found_.tail_index.epochs.EpochAt(found_.end).value_or(kNoLeaderEpoch);
   if (folder_.has_corrupt_tail_marker) co_return Result<void>();
   found_.truncated_tail = TruncatedTail::kTorn;
+  const bool adjoins_corruption =
+      from > 0 && std::ranges::count(found_.damages, found_.end, &Damage::to) > 0;
   // The journal restores these batches, but others may follow that have bypassed it.
   for (const uint32_t size : SizesFrom(journaled_, found_.end)) from += size;
   if (from >= to) co_return Result<void>();
-  if (!was_next_batch_synced()) {
+  if (!adjoins_corruption && !was_next_batch_synced()) {
     const auto bytes = co_await ReadFile(records, from, std::min(kSearchBytes, to - from));
     if (!bytes) co_return std::unexpected(bytes.error().While("reading " + folder_.path));
     if (ClassifyTail(bytes->view(), from) == TruncatedTail::kTorn) co_return Result<void>();

@@ -112,7 +112,7 @@ Passed PassCorrupt(std::string_view bytes, const BrokenBatch& broken, OffsetBoun
     // An unwritten sector may have begun in the previous batch.
     const size_t from = at - std::min(at, kUnwrittenBytes);
     at += *size;
-    const bool may_be_torn = !checked && !broken.was_synced;
+    const bool may_be_torn = !checked && (batches > 0 || !broken.was_synced);
     if (may_be_torn && HasUnwritten(bytes.substr(from, at - from))) return {kUnwrittenSector};
   }
 }

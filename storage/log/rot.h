@@ -30,7 +30,7 @@ struct BrokenBatch {
   Offset most;
   // The sizes of the first of those batches, as far as the journal has them.
   std::vector<uint32_t> journaled_sizes;
-  // If the place is known to have been synced, zeros behind an intact header are corruption.
+  // If the first batch is known to have been synced, zeros behind its header are corruption.
   bool was_synced = false;
 };
 
