@@ -149,6 +149,15 @@ TEST(LostRange, IsOnlyTheBatchWithTheZerosIfItsHeaderIsIntact) {
   }
 }
 
+TEST(LostRange, EndsWithZerosThatFollowACorruptLength) {
+  HoledLog t(/*compacted=*/false, 1, /*zeros_at=*/2600);
+  t.world.Find(PathOf(RecordsName(Offset(0))))->at(t.stored[0].size() + 11) ^= 8;
+  t.Open();
+  ASSERT_EQ(t.log->damages().size(), 1U);
+  EXPECT_EQ(t.log->damages()[0].to, Offset(kLostFrom + 2));
+  EXPECT_TRUE(t.Read(kLostFrom + 2, kEnd));
+}
+
 TEST(LostRange, IsRepairedAfterACrashAtAnyStepOfTheRepair) {
   bool has_repaired = false;
   for (uint64_t steps = 0; !has_repaired && !HasFailure(); ++steps) {

@@ -504,7 +504,7 @@ host::Task<Result<ScanEnd>> Recovery::PassRot(FilePointer records, uint64_t size
   while (!end.fault.empty()) {
     if (is_last && Restores(journaled_, found_.end, size - end.position)) break;
     BrokenBatch broken{end.position, size, found_.end, most, SizesFrom(journaled_, found_.end)};
-    broken.was_synced = is_last && was_next_batch_synced();
+    if (is_last && was_next_batch_synced()) broken.synced_end = journaled_.front().base;
     auto behind = co_await BehindRot(records, path, std::move(broken), &found_.tail_index);
     if (!behind) co_return std::unexpected(behind.error());
     if (!*behind) break;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "common/codec/reader.h"
 #include "common/records/batch.h"
 #include "storage/log/batch_search.h"
 #include "storage/log/batch_size.h"
@@ -112,7 +113,8 @@ Passed PassCorrupt(std::string_view bytes, const BrokenBatch& broken, OffsetBoun
     // An unwritten sector may have begun in the previous batch.
     const size_t from = at - std::min(at, kUnwrittenBytes);
     at += *size;
-    const bool may_be_torn = !checked && (batches > 0 || !broken.was_synced);
+    const Offset base = batches == 0 ? broken.least : Offset(codec::Reader(rest).Fixed<int64_t>());
+    const bool may_be_torn = !checked && std::max(base, broken.least) >= broken.synced_end;
     if (may_be_torn && HasUnwritten(bytes.substr(from, at - from))) return {kUnwrittenSector};
   }
 }
@@ -142,7 +144,7 @@ std::optional<WholeBatch> EndOfUnfollowed(std::string_view bytes, const BrokenBa
   if (size > bytes.size()) return std::nullopt;
   const bool has_zeros =
       HasUnwritten(bytes.substr(0, size)) || LacksLastSector(bytes, size, broken.position);
-  if (has_zeros && !broken.was_synced) return std::nullopt;
+  if (has_zeros && broken.least >= broken.synced_end) return std::nullopt;
   return WholeBatch{size, header->end_offset()};
 }
 

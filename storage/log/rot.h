@@ -30,8 +30,8 @@ struct BrokenBatch {
   Offset most;
   // The sizes of the first of those batches, as far as the journal has them.
   std::vector<uint32_t> journaled_sizes;
-  // If the first batch is known to have been synced, zeros behind its header are corruption.
-  bool was_synced = false;
+  // The batches below this offset were synced, so zeros behind their headers are corruption.
+  Offset synced_end{0};
 };
 
 // Where the log goes on behind that place, if it is corrupt and not torn. `index` is not null, and
