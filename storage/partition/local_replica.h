@@ -70,6 +70,8 @@ class PartitionHooks {
   virtual void AskIsr(const node::v1::ChangeIsr& ask) = 0;
   // Asks the controller to take the leader out of the ISR, if it still leads in that epoch.
   virtual void Resign(const PartitionId&, LeaderEpoch) {}
+  // It comes repeatedly while Partition::suspected_loss() has a value.
+  virtual void SuspectsLoss(const PartitionId&) {}
   // Its log is open: it can serve.
   virtual void Opened(const PartitionId&) {}
   virtual void HighWatermarkRaised(const PartitionId& partition, Offset high_watermark) = 0;

@@ -94,11 +94,7 @@ void Partition::ApplyWanted() {
   has_wanted_ = !markers;
   replica::Assignment assignment = WantedAssignment();
   if (has_wanted_) assignment.leader = kNoNode;
-  const bool has_led = replica_.rules->leads();
   replica_.rules->Apply(assignment, replica_.Now());
-  if (const auto loss = suspected_loss(); loss && !has_led && replica_.rules->leads()) {
-    LOG(ERROR) << id() << " may have lost acknowledged records from offset " << loss->from << " on";
-  }
   if (must_restart && remote_restart_.Prepare()) replica_.rules->RestartAtRemoteEnd();
   if (must_truncate) replica_.rules->Truncate(kept_end);
   missing_markers_ = markers.value_or(std::vector<records::Marker>());
@@ -245,6 +241,7 @@ void Partition::Settle() {
   if (leads()) {
     for (const records::Marker& marker : std::exchange(missing_markers_, {})) AppendLost(marker);
   }
+  ReportSuspectedLoss();
   if (is_open() && !replica_.rules->is_loss_in_doubt()) replica_.log->ForgetTruncatedTail();
   appends_.AnswerSafe();
   handover_.Review();
@@ -252,6 +249,15 @@ void Partition::Settle() {
   fetches_.Review();
   watches_.Review();
   ArmTimer(replica_.rules->NextDeadline());
+}
+
+void Partition::ReportSuspectedLoss() {
+  const std::optional<replica::SuspectedLoss> loss = suspected_loss();
+  if (loss) hooks_->SuspectsLoss(id());
+  const bool leads_with_loss = loss && replica_.rules->leads();
+  if (!std::exchange(has_logged_loss_, leads_with_loss) && leads_with_loss) {
+    LOG(ERROR) << id() << " may have lost acknowledged records from offset " << loss->from << " on";
+  }
 }
 
 void Partition::CarryOut(const replica::RaiseHighWatermark&) {

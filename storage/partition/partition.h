@@ -212,6 +212,7 @@ class Partition : private log::LogEvents {
 
   void Moved();
   void Settle();
+  void ReportSuspectedLoss();
   void CarryOut(const replica::RaiseHighWatermark& effect);
   void CarryOut(const replica::AskIsr& effect);
   void CarryOut(const replica::Resign& effect);
@@ -251,6 +252,7 @@ class Partition : private log::LogEvents {
   std::vector<records::Marker> missing_markers_;
 
   bool has_wanted_ = false;
+  bool has_logged_loss_ = false;
   // With which the log was opened.
   log::LogOptions options_;
   Offset retention_limit_;

@@ -179,8 +179,9 @@ void ShardReplicas::Resign(const PartitionId& id, LeaderEpoch epoch) {
   node_.TellNode([=](ShardEvents& node) { node.FailReplica(id, epoch, /*is_lost=*/false); });
 }
 
+void ShardReplicas::SuspectsLoss(const PartitionId& id) { partitions_->NoteSuspectedLoss(id); }
+
 void ShardReplicas::Opened(const PartitionId& partition) {
-  partitions_->Opened(partition);
   for (ReplicaObserver* each : observers_) each->Opened(partition);
   WatchOpening();
 }

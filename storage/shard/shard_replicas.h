@@ -82,6 +82,7 @@ class ShardReplicas final : public partition::PartitionHooks {
   // PartitionHooks.
   void AskIsr(const node::v1::ChangeIsr& ask) override;
   void Resign(const PartitionId& id, LeaderEpoch epoch) override;
+  void SuspectsLoss(const PartitionId& id) override;
   void Opened(const PartitionId& partition) override;
   void HighWatermarkRaised(const PartitionId& partition, Offset high_watermark) override;
   void HighWatermarkFell(const PartitionId& partition) override;

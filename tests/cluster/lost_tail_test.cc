@@ -229,8 +229,11 @@ TEST_P(LostTail, TheLeaderResignsOnlyOnceItsSuccessorHasItsLogStartOffset) {
   cluster_.world().RunFor(seconds(1));
   EXPECT_EQ(RecordOf("orders").leader, leader_);
   cluster_.Kill(NameOf(eligible_));
-  Start(eligible_);
+  cluster_.world().RunFor(seconds(12));
   Start(third_);
+  EXPECT_FALSE(LeaderServes());
+  EXPECT_THAT(Findings(), Contains("leader_lacks_records"));
+  Start(eligible_);
   ExpectAllRecords();
 }
 

@@ -497,11 +497,6 @@ std::vector<PartitionId> Partitions::SlowHandovers() const {
   return slow;
 }
 
-void Partitions::Opened(const PartitionId& id) {
-  const partition::Partition* here = Find(id);
-  if (here != nullptr && here->suspected_loss()) suspecting_.insert(id);
-}
-
 std::map<PartitionId, replica::SuspectedLoss> Partitions::SuspectedLosses() const {
   std::map<PartitionId, replica::SuspectedLoss> losses;
   for (const PartitionId& id : suspecting_) {

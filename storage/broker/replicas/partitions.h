@@ -114,7 +114,7 @@ class Partitions {
   Refusal WhyNotLed(const PartitionId& id) const;
 
   std::vector<PartitionId> SlowHandovers() const;
-  void Opened(const PartitionId& id);
+  void NoteSuspectedLoss(const PartitionId& id) { suspecting_.insert(id); }
   std::map<PartitionId, replica::SuspectedLoss> SuspectedLosses() const;
   // From now on, acks=1 also waits for an in-sync follower that is far behind the others.
   void AwaitAllFollowers();
@@ -171,7 +171,7 @@ class Partitions {
   host::OncePerTurn reconcile_more_;
   // Invariant: holds each replica here that is not known to have opened.
   std::set<PartitionId> opening_;
-  // They suspected a loss when they were opened.
+  // They have suspected a loss at some time.
   std::set<PartitionId> suspecting_;
   std::set<PartitionId> throttled_;
   // During a handover or a switch of directories: the last record of each leader that the replica
