@@ -14,6 +14,7 @@
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/core/problem.h"
+#include "storage/features/mirroring/source/core/acl_filter.h"
 
 namespace weir::mirror {
 namespace {
@@ -336,7 +337,19 @@ class Assessment {
   }
 
   void AssessRoles() {
-    if (!survey_.acls || !survey_.acls->roles) return;
+    if (!survey_.acls) return;
+    const std::string step = "upgrade both clusters, or set the members here with weir role";
+    const UncopiedRoles uncopied = UncopiedRolesOf(*survey_.acls, image_);
+    for (const std::string& name : uncopied.denying_nobody) {
+      findings_.Add(
+          {kBlocking, "acls",
+           "these roles cannot be copied, so their DENY ACLs would deny nobody here", step},
+          name);
+    }
+    for (const std::string& name : uncopied.others) {
+      findings_.Add({kAdvice, "acls", "the members of these roles cannot be copied", step}, name);
+    }
+    if (!survey_.acls->roles) return;
     for (const auto& [name, role] : *survey_.acls->roles) {
       const security::Role* here = image_.security.roles.Find(name);
       if (here == nullptr || *here == role) continue;

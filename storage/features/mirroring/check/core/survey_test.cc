@@ -55,6 +55,24 @@ TEST_F(Survey, OfAPlainSourceHasSumsAndNoFinding) {
   EXPECT_EQ(Report().expected_seconds(), 67);
 }
 
+TEST_F(Survey, NamesTheRolesThatCannotBeCopied) {
+  AddTopic("a");
+  SourceAcls acls;
+  acls.copied = {{.resource_name = "a", .principal = "Role:readers"},
+                 {.resource_name = "a",
+                  .principal = "Role:blocked",
+                  .permission = security::Permission::kDeny}};
+  // The source tells no roles, or this cluster lacks the feature level for them.
+  for (const bool tells_roles : {false, true}) {
+    if (tells_roles) acls.roles.emplace();
+    survey_.acls = acls;
+    ExpectFinding("acls", "members of these roles cannot be copied: readers");
+    ExpectFinding("!acls", "deny nobody here: blocked");
+  }
+  image_.security.roles.Set("blocked", {});
+  ExpectFinding("acls", "cannot be copied: blocked, readers");
+}
+
 TEST_F(Survey, EstimatesSizesThatTheDisksDoNotShow) {
   AddTopic("hidden").stored_bytes.reset();
   AddTopic("tiered", {{"remote.storage.enable", {"true"}}});

@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "common/base/concat.h"
+#include "common/metadata/cluster_config.h"
+#include "common/metadata/features.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
 #include "common/security/admin/names.h"
@@ -219,6 +221,20 @@ SourceAcls WithNamedRoles(SourceAcls source, const std::vector<uint64_t>& copied
   }
   source.roles = std::move(named);
   return source;
+}
+
+UncopiedRoles UncopiedRolesOf(const SourceAcls& source, const metadata::Image& image) {
+  UncopiedRoles roles;
+  if (source.roles && metadata::RequireLevel(image, metadata::kRacksLevel, "")) return roles;
+  for (const security::Acl& acl : source.copied) {
+    const std::optional<std::string> role = RoleOf(acl);
+    if (!role) continue;
+    const bool denies_nobody =
+        acl.permission == security::Permission::kDeny && !image.security.roles.Contains(*role);
+    (denies_nobody ? roles.denying_nobody : roles.others).insert(*role);
+  }
+  for (const std::string& role : roles.denying_nobody) roles.others.erase(role);
+  return roles;
 }
 
 }  // namespace weir::mirror

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "common/metadata/image.h"
 #include "common/metadata/mirror.h"
 #include "common/security/state.h"
 #include "proto/admin/mirrors.pb.h"
@@ -38,5 +39,13 @@ SourceAcls WithoutStaleEchoes(SourceAcls source, const admin::v1::MirrorSpec& sp
 // One that the source lacks has no members.
 SourceAcls WithNamedRoles(SourceAcls source, const std::vector<uint64_t>& copied_members,
                           const security::State& here);
+
+// The roles that the copied ACLs name, if either cluster is too old to copy their members.
+struct UncopiedRoles {
+  // A DENY names each, and this cluster has no such role.
+  std::set<std::string> denying_nobody;
+  std::set<std::string> others;
+};
+UncopiedRoles UncopiedRolesOf(const SourceAcls& source, const metadata::Image& image);
 
 }  // namespace weir::mirror
