@@ -13,6 +13,7 @@
 #include "common/host/sleep.h"
 #include "common/host/work.h"
 #include "common/metadata/internal_topics.h"
+#include "common/security/authorizer.h"
 #include "proto/admin/admin.pb.h"
 #include "storage/features/mirroring/check/core/survey.h"
 #include "storage/features/mirroring/check/topic_survey.h"
@@ -141,6 +142,14 @@ class SourceCheck {
     std::set<std::string> topics;
     for (const auto& [name, topic] : survey_.topics) topics.insert(name);
     if (!link_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(link_, topics);
+    if (survey_.acls && survey_.acls->roles) {
+      const security::Authorizer& authorizer = link_.core->access->authorizer();
+      for (const auto& [name, role] : *survey_.acls->roles) {
+        if (authorizer.NamesSuperUser(std::string(security::kRolePrefix) + name)) {
+          survey_.super_user_roles.insert(name);
+        }
+      }
+    }
     survey_.scram_users = co_await ReadScramUsers(client);
     if (!link_.spec.exclude_quotas()) survey_.quotas = co_await ReadSourceQuotas(link_);
   }

@@ -9,6 +9,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/topic_name.h"
+#include "common/mirroring/acls.h"
 #include "common/records/limits.h"
 #include "storage/features/mirroring/check/core/findings.h"
 #include "storage/features/mirroring/core/account.h"
@@ -352,6 +353,10 @@ class Assessment {
     if (!survey_.acls->roles) return;
     for (const auto& [name, role] : *survey_.acls->roles) {
       const security::Role* here = image_.security.roles.Find(name);
+      if (!std::ranges::includes(here != nullptr ? here->members : security::Role().members,
+                                 role.members)) {
+        AssessMissingMembers(name, *survey_.acls);
+      }
       if (here == nullptr || *here == role) continue;
       findings_.Add(
           {kAdvice, "acls", "these roles have other members here, who would get the copied rights",
@@ -359,6 +364,26 @@ class Assessment {
            "the source"},
           name);
     }
+  }
+
+  // A mirror adds no member to a role with rights that the source does not control. Which those are
+  // depends on the other mirrors, so every right here counts.
+  void AssessMissingMembers(const std::string& role, const SourceAcls& source) {
+    const auto names_role = [&](const security::Acl& acl) { return RoleOf(acl) == role; };
+    if (!survey_.super_user_roles.contains(role) &&
+        std::ranges::none_of(image_.security.acls,
+                             [&](const auto& each) { return names_role(each.first); })) {
+      return;
+    }
+    const bool is_denied = std::ranges::any_of(source.copied, [&](const security::Acl& acl) {
+      return acl.permission == security::Permission::kDeny && names_role(acl);
+    });
+    findings_.Add({is_denied ? kBlocking : kAdvice, "acls",
+                   std::string("these roles have rights here, so they may not get the source's "
+                               "members") +
+                       (is_denied ? ", whom a DENY names" : ""),
+                   "add the members here with weir role"},
+                  role);
   }
 
   void AssessUsers() {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -63,6 +64,8 @@ struct SourceSurvey {
   std::optional<Refusal> registry_error = {};
   // In this cluster.
   Answer<int64_t> free_bytes = 0;
+  // Those of the source's roles that are in this cluster's --super_users.
+  std::set<std::string> super_user_roles = {};
 };
 
 admin::v1::CheckMirrorResponse Assess(const admin::v1::MirrorSpec& spec,

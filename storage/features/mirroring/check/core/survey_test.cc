@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "common/metadata/features.h"
+
 namespace weir::mirror {
 namespace {
 
@@ -71,6 +73,26 @@ TEST_F(Survey, NamesTheRolesThatCannotBeCopied) {
   }
   image_.security.roles.Set("blocked", {});
   ExpectFinding("acls", "cannot be copied: blocked, readers");
+}
+
+TEST_F(Survey, NamesTheRolesWhoseRightsHereMayKeepTheirMembersOut) {
+  AddTopic("a");
+  SourceAcls acls;
+  acls.copied = {{.resource_name = "a", .principal = "Role:admins"},
+                 {.resource_name = "a",
+                  .principal = "Role:blocked",
+                  .permission = security::Permission::kDeny}};
+  const security::Role ann{.members = {"User:ann"}};
+  acls.roles = {{"admins", ann}, {"blocked", ann}};
+  survey_.acls = acls;
+  image_.features.Set(std::string(metadata::kMetadataFeature), metadata::kRacksLevel);
+  EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
+  survey_.super_user_roles = {"admins"};
+  image_.security.acls.Set({.resource_name = "own", .principal = "Role:blocked"}, {});
+  ExpectFinding("acls", "may not get the source's members: admins");
+  ExpectFinding("!acls", "whom a DENY names: blocked");
+  for (const char* role : {"admins", "blocked"}) image_.security.roles.Set(role, ann);
+  EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
 }
 
 TEST_F(Survey, EstimatesSizesThatTheDisksDoNotShow) {
