@@ -110,7 +110,8 @@ TEST(Disks, OneThatIsTakenAwayIsMissedUntilItIsBack) {
   SmallCluster cluster(a + "," + b);
   ASSERT_NO_FATAL_FAILURE(cluster.Found("8"));
   for (int i = 0; i < 10; ++i) {
-    ASSERT_EQ(cluster.Weir({"produce", "orders"}, Lines(200)).code, 0);
+    const std::string partition = std::to_string(i % 8);
+    ASSERT_EQ(cluster.Weir({"produce", "orders", "--partition", partition}, Lines(200)).code, 0);
   }
   for (const std::string& folder : {a, b}) {
     EXPECT_GT(CountIn(folder + "/partitions"), 0u) << folder;
