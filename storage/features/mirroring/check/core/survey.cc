@@ -353,10 +353,7 @@ class Assessment {
     if (!survey_.acls->roles) return;
     for (const auto& [name, role] : *survey_.acls->roles) {
       const security::Role* here = image_.security.roles.Find(name);
-      if (!std::ranges::includes(here != nullptr ? here->members : security::Role().members,
-                                 role.members)) {
-        AssessMissingMembers(name, *survey_.acls);
-      }
+      AssessLocalRights(name, role, *survey_.acls);
       if (here == nullptr || *here == role) continue;
       findings_.Add(
           {kAdvice, "acls", "these roles have other members here, who would get the copied rights",
@@ -368,22 +365,32 @@ class Assessment {
 
   // A mirror adds no member to a role with rights that the source does not control. Which those are
   // depends on the other mirrors, so every right here counts.
-  void AssessMissingMembers(const std::string& role, const SourceAcls& source) {
-    const auto names_role = [&](const security::Acl& acl) { return RoleOf(acl) == role; };
-    if (!survey_.super_user_roles.contains(role) &&
-        std::ranges::none_of(image_.security.acls,
-                             [&](const auto& each) { return names_role(each.first); })) {
-      return;
-    }
+  void AssessLocalRights(const std::string& name, const security::Role& role,
+                         const SourceAcls& source) {
+    const auto names_role = [&](const security::Acl& acl) { return RoleOf(acl) == name; };
     const bool is_denied = std::ranges::any_of(source.copied, [&](const security::Acl& acl) {
       return acl.permission == security::Permission::kDeny && names_role(acl);
     });
-    findings_.Add({is_denied ? kBlocking : kAdvice, "acls",
-                   std::string("these roles have rights here, so they may not get the source's "
-                               "members") +
-                       (is_denied ? ", whom a DENY names" : ""),
-                   "add the members here with weir role"},
-                  role);
+    const Severity severity = is_denied ? kBlocking : kAdvice;
+    if (survey_.super_user_roles.contains(name)) {
+      const std::string effect =
+          is_denied ? "no DENY applies to their members" : "their members are not copied";
+      return findings_.Add(
+          {severity, "acls", "these roles are in --super_users here, so " + effect,
+           "unless their members are to be super users, give --super_users another role"},
+          name);
+    }
+    const security::Role* here = image_.security.roles.Find(name);
+    const bool has_members =
+        here != nullptr ? std::ranges::includes(here->members, role.members) : role.members.empty();
+    const auto is_its_acl = [&](const auto& each) { return names_role(each.first); };
+    if (has_members || std::ranges::none_of(image_.security.acls, is_its_acl)) return;
+    const std::string message =
+        "these roles have ACLs here, so they may not get the source's members";
+    findings_.Add(
+        {severity, "acls", is_denied ? message + ", whom a DENY names" : message,
+         "remove those ACLs, or add the members with weir role if they may have those rights"},
+        name);
   }
 
   void AssessUsers() {

@@ -87,12 +87,17 @@ TEST_F(Survey, NamesTheRolesWhoseRightsHereMayKeepTheirMembersOut) {
   survey_.acls = acls;
   image_.features.Set(std::string(metadata::kMetadataFeature), metadata::kRacksLevel);
   EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
-  survey_.super_user_roles = {"admins"};
-  image_.security.acls.Set({.resource_name = "own", .principal = "Role:blocked"}, {});
+  for (const char* role : {"Role:admins", "Role:blocked"}) {
+    image_.security.acls.Set({.resource_name = "own", .principal = role}, {});
+  }
   ExpectFinding("acls", "may not get the source's members: admins");
   ExpectFinding("!acls", "whom a DENY names: blocked");
   for (const char* role : {"admins", "blocked"}) image_.security.roles.Set(role, ann);
   EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
+  // No DENY applies to a super user, so adding the members solves nothing.
+  survey_.super_user_roles = {"admins", "blocked"};
+  ExpectFinding("acls", "their members are not copied: admins");
+  ExpectFinding("!acls", "no DENY applies to their members: blocked");
 }
 
 TEST_F(Survey, EstimatesSizesThatTheDisksDoNotShow) {
