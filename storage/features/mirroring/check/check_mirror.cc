@@ -142,16 +142,26 @@ class SourceCheck {
     std::set<std::string> topics;
     for (const auto& [name, topic] : survey_.topics) topics.insert(name);
     if (!link_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(link_, topics);
-    if (survey_.acls && survey_.acls->roles) {
-      const security::Authorizer& authorizer = link_.core->access->authorizer();
-      for (const auto& [name, role] : *survey_.acls->roles) {
-        if (authorizer.NamesSuperUser(std::string(security::kRolePrefix) + name)) {
-          survey_.super_user_roles.insert(name);
-        }
-      }
-    }
+    if (survey_.acls) SurveySuperUsers(*survey_.acls);
     survey_.scram_users = co_await ReadScramUsers(client);
     if (!link_.spec.exclude_quotas()) survey_.quotas = co_await ReadSourceQuotas(link_);
+  }
+
+  void SurveySuperUsers(const SourceAcls& source) {
+    const security::Authorizer& authorizer = link_.core->access->authorizer();
+    const auto is_super = [&](const std::string& role) {
+      return authorizer.NamesSuperUser(std::string(security::kRolePrefix) + role);
+    };
+    for (const std::string& principal : DeniedPrincipals(source)) {
+      if (authorizer.NamesSuperUser(principal)) survey_.super_users.insert(principal);
+    }
+    for (const auto& [name, role] : mirrors_.image().security.roles) {
+      if (is_super(name)) survey_.super_users.insert(role.members.begin(), role.members.end());
+    }
+    if (!source.roles) return;
+    for (const auto& [name, role] : *source.roles) {
+      if (is_super(name)) survey_.super_user_roles.insert(name);
+    }
   }
 
   host::Task<void> SurveyRegistry() {

@@ -129,9 +129,9 @@ AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
     if (!authorizer.NamesSuperUser(std::string(security::kRolePrefix) + name)) {
       wanted.roles.emplace(name, role);
     } else if (!HasMembers(scope_.image().security, name, role)) {
-      source.refused.push_back(
-          "role " + security::Quoted(name) +
-          " is not copied, because it is in --super_users: set its members here with weir role");
+      source.refused.push_back("role " + security::Quoted(name) +
+                               " is not copied, because it is in --super_users, to whom no DENY "
+                               "applies: give --super_users another role");
     }
   }
   return wanted;

@@ -350,6 +350,13 @@ class Assessment {
     for (const std::string& name : uncopied.others) {
       findings_.Add({kAdvice, "acls", "the members of these roles cannot be copied", step}, name);
     }
+    for (const std::string& principal : DeniedPrincipals(*survey_.acls)) {
+      if (!survey_.super_users.contains(principal)) continue;
+      findings_.Add({kBlocking, "acls", "the source denies these, but they are super users here",
+                     "no DENY applies to a super user: take them out of --super_users and its "
+                     "roles, or remove the DENY at the source"},
+                    principal);
+    }
     if (!survey_.acls->roles) return;
     for (const auto& [name, role] : *survey_.acls->roles) {
       const security::Role* here = image_.security.roles.Find(name);
@@ -389,7 +396,8 @@ class Assessment {
         "these roles have ACLs here, so they may not get the source's members";
     findings_.Add(
         {severity, "acls", is_denied ? message + ", whom a DENY names" : message,
-         "remove those ACLs, or add the members with weir role if they may have those rights"},
+         "add the members with weir role if they may have those rights, or move those ACLs, with "
+         "each DENY, to another role of the present members"},
         name);
   }
 
@@ -461,6 +469,22 @@ class Assessment {
 admin::v1::CheckMirrorResponse Assess(const admin::v1::MirrorSpec& spec,
                                       const metadata::Image& image, const SourceSurvey& survey) {
   return Assessment(spec, image, survey).Run();
+}
+
+std::set<std::string> DeniedPrincipals(const SourceAcls& source) {
+  std::set<std::string> denied;
+  for (const security::Acl& acl : source.copied) {
+    if (acl.permission != security::Permission::kDeny) continue;
+    const auto name = RoleOf(acl);
+    if (!name) {
+      denied.insert(acl.principal);
+    } else if (source.roles) {
+      const auto role = source.roles->find(*name);
+      if (role == source.roles->end()) continue;
+      denied.insert(role->second.members.begin(), role->second.members.end());
+    }
+  }
+  return denied;
 }
 
 }  // namespace weir::mirror

@@ -66,7 +66,12 @@ struct SourceSurvey {
   Answer<int64_t> free_bytes = 0;
   // Those of the source's roles that are in this cluster's --super_users.
   std::set<std::string> super_user_roles = {};
+  // The principals that are super users here, by name or through a role.
+  std::set<std::string> super_users = {};
 };
+
+// The principals that a copied DENY names, directly or as the source's members of a role.
+std::set<std::string> DeniedPrincipals(const SourceAcls& source);
 
 admin::v1::CheckMirrorResponse Assess(const admin::v1::MirrorSpec& spec,
                                       const metadata::Image& image, const SourceSurvey& survey);

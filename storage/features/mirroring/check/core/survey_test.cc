@@ -100,6 +100,22 @@ TEST_F(Survey, NamesTheRolesWhoseRightsHereMayKeepTheirMembersOut) {
   ExpectFinding("!acls", "no DENY applies to their members: blocked");
 }
 
+TEST_F(Survey, NamesTheDeniedUsersWhoAreSuperUsersHere) {
+  AddTopic("a");
+  constexpr auto kDeny = security::Permission::kDeny;
+  SourceAcls acls;
+  acls.copied = {{.resource_name = "a", .principal = "User:admin"},
+                 {.resource_name = "a", .principal = "User:bob", .permission = kDeny},
+                 {.resource_name = "a", .principal = "Role:blocked", .permission = kDeny}};
+  acls.roles = {{"blocked", security::Role{.members = {"User:ann"}}}};
+  survey_.acls = acls;
+  image_.features.Set(std::string(metadata::kMetadataFeature), metadata::kRacksLevel);
+  survey_.super_users = {"User:admin"};
+  EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
+  survey_.super_users = {"User:admin", "User:ann", "User:bob"};
+  ExpectFinding("!acls", "they are super users here: User:ann, User:bob");
+}
+
 TEST_F(Survey, EstimatesSizesThatTheDisksDoNotShow) {
   AddTopic("hidden").stored_bytes.reset();
   AddTopic("tiered", {{"remote.storage.enable", {"true"}}});
