@@ -131,7 +131,8 @@ AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
     } else if (!HasMembers(scope_.image().security, name, role)) {
       source.refused.push_back("role " + security::Quoted(name) +
                                " is not copied, because it is in --super_users, to whom no DENY "
-                               "applies: give --super_users another role");
+                               "applies: add its members with weir role only if they are to be "
+                               "super users, or else give --super_users another role");
     }
   }
   return wanted;

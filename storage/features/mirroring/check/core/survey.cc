@@ -350,11 +350,12 @@ class Assessment {
     for (const std::string& name : uncopied.others) {
       findings_.Add({kAdvice, "acls", "the members of these roles cannot be copied", step}, name);
     }
+    // This is only advice, because the source's super users are unknown and may be the same.
     for (const std::string& principal : DeniedPrincipals(*survey_.acls)) {
-      if (!survey_.super_users.contains(principal)) continue;
-      findings_.Add({kBlocking, "acls", "the source denies these, but they are super users here",
-                     "no DENY applies to a super user: take them out of --super_users and its "
-                     "roles, or remove the DENY at the source"},
+      if (principal != "User:*" && !survey_.super_users.contains(principal)) continue;
+      findings_.Add({kAdvice, "acls", "a DENY for these does not apply to the super users here",
+                     "make sure that --super_users and its roles name nobody whom the source "
+                     "denies, except its own super users"},
                     principal);
     }
     if (!survey_.acls->roles) return;

@@ -113,7 +113,10 @@ TEST_F(Survey, NamesTheDeniedUsersWhoAreSuperUsersHere) {
   survey_.super_users = {"User:admin"};
   EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
   survey_.super_users = {"User:admin", "User:ann", "User:bob"};
-  ExpectFinding("!acls", "they are super users here: User:ann, User:bob");
+  ExpectFinding("acls", "the super users here: User:ann, User:bob");
+  acls.copied = {{.resource_name = "a", .principal = "User:*", .permission = kDeny}};
+  survey_.acls = acls;
+  ExpectFinding("acls", "the super users here: User:*");
 }
 
 TEST_F(Survey, EstimatesSizesThatTheDisksDoNotShow) {
