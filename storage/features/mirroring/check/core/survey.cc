@@ -362,7 +362,7 @@ class Assessment {
     for (const auto& [name, role] : *survey_.acls->roles) {
       const security::Role* here = image_.security.roles.Find(name);
       AssessLocalRights(name, role, *survey_.acls);
-      if (here == nullptr || *here == role) continue;
+      if (here == nullptr || std::ranges::includes(role.members, here->members)) continue;
       findings_.Add(
           {kAdvice, "acls", "these roles have other members here, who would get the copied rights",
            "rename them if they mean something else; one with ACLs of its own here does not follow "

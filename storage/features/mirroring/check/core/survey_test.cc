@@ -100,6 +100,17 @@ TEST_F(Survey, NamesTheRolesWhoseRightsHereMayKeepTheirMembersOut) {
   ExpectFinding("!acls", "no DENY applies to their members: blocked");
 }
 
+TEST_F(Survey, DoesNotTakeMissingMembersForOtherMembers) {
+  AddTopic("a");
+  SourceAcls acls;
+  acls.copied = {{.resource_name = "a", .principal = "Role:readers"}};
+  acls.roles = {{"readers", security::Role{.members = {"User:ann", "User:bob"}}}};
+  survey_.acls = acls;
+  image_.features.Set(std::string(metadata::kMetadataFeature), metadata::kRacksLevel);
+  image_.security.roles.Set("readers", security::Role{.members = {"User:ann"}});
+  EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
+}
+
 TEST_F(Survey, NamesTheDeniedUsersWhoAreSuperUsersHere) {
   AddTopic("a");
   constexpr auto kDeny = security::Permission::kDeny;
