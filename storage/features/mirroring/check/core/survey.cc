@@ -11,6 +11,7 @@
 #include "common/metadata/topic_name.h"
 #include "common/mirroring/acls.h"
 #include "common/records/limits.h"
+#include "common/security/identity.h"
 #include "storage/features/mirroring/check/core/findings.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/core/filters.h"
@@ -352,7 +353,7 @@ class Assessment {
     }
     // This is only advice, because the source's super users are unknown and may be the same.
     for (const std::string& principal : DeniedPrincipals(*survey_.acls)) {
-      if (principal != "User:*" && !survey_.super_users.contains(principal)) continue;
+      if (principal != security::kEveryUser && !survey_.super_users.contains(principal)) continue;
       findings_.Add({kAdvice, "acls", "a DENY for these does not apply to the super users here",
                      "make sure that --super_users and its roles name nobody whom the source "
                      "denies, except its own super users"},
