@@ -40,6 +40,7 @@ struct Common {
   int interval_seconds = 2;
   bool dry_run = false;
   bool yes = false;
+  bool allows_unusual_names = false;
   // If set, values for programs are added to this list instead of being printed.
   Json* collected = nullptr;
 

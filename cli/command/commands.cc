@@ -67,6 +67,11 @@ void AddYes(CLI::App* command, Invocation& invocation) {
   command->add_flag("-y,--yes", invocation.common.yes, "Do not ask for confirmation");
 }
 
+void AddAllowUnusualNames(CLI::App* command, Invocation& invocation) {
+  command->add_flag("--allow-unusual-names", invocation.common.allows_unusual_names,
+                    "Store a name that looks like a mistake, such as the group 'Sales, EMEA'");
+}
+
 void OnNamed(CLI::App* command, Invocation& invocation, std::function<int(const Common&)> run) {
   command->callback([&invocation, run = std::move(run)] {
     invocation.run = [&] { return run(invocation.common); };

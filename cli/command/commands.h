@@ -25,6 +25,8 @@ void AddDryRun(CLI::App* command, Invocation& invocation,
                const std::string& help = "Only say whether it can be done");
 // --yes, for one of the questions below.
 void AddYes(CLI::App* command, Invocation& invocation);
+// --allow-unusual-names, for a command that stores the names of principals or resources.
+void AddAllowUnusualNames(CLI::App* command, Invocation& invocation);
 
 // What `command` does once it is named.
 void OnNamed(CLI::App* command, Invocation& invocation, std::function<int(const Common&)> run);

@@ -172,6 +172,8 @@ void CreateAclsApi::Serve(Broker& broker, std::shared_ptr<Call<CreateAclsApi>> c
   const auto read = ReadAclBatches<Acl>(creations, AclIn);
   auto create = [&broker, call, read](size_t batch, Callback<void(Answer<Created>)> done) {
     admin::v1::CreateAclsRequest request;
+    // Kafka stores any name, and tools that reconcile ACLs rely on that.
+    request.set_allow_unusual_names(true);
     for (const size_t i : read->batches[batch]) *request.add_acls() = ToMessage(*read->items[i]);
     Ask<Created>(broker, call->caller(), admin::v1::Acls::kCreateAcls, std::move(request),
                  std::move(done));

@@ -147,6 +147,8 @@ admin::v1::UpdateQuotaRequest ToUpdateQuota(const QuotaEntity& entity,
   admin::v1::UpdateQuotaRequest request;
   *request.mutable_entity() = ToMessage(entity);
   request.set_validate_only(validate_only);
+  // Kafka stores a quota under any name.
+  request.set_allow_unusual_names(true);
   for (const auto& op : entry.ops) {
     if (op.remove) {
       request.add_remove(std::string(op.key));
