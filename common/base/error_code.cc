@@ -281,11 +281,14 @@ std::string_view NameOf(ErrorCode code) {
       return "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED";
     case ErrorCode::kControllerIdNotRegistered:
       return "CONTROLLER_ID_NOT_REGISTERED";
+    case ErrorCode::kConsentRequired:
+      return "CONSENT_REQUIRED";
   }
   return "UNKNOWN";
 }
 
 ErrorCode ErrorCodeNamed(std::string_view name) {
+  if (name == NameOf(ErrorCode::kConsentRequired)) return ErrorCode::kConsentRequired;
   constexpr int16_t kLast = static_cast<int16_t>(ErrorCode::kControllerIdNotRegistered);
   for (int16_t code = 0; code <= kLast; ++code) {
     if (NameOf(static_cast<ErrorCode>(code)) == name) return static_cast<ErrorCode>(code);

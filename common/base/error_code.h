@@ -151,6 +151,8 @@ enum class ErrorCode : int16_t {
   kGroupDeletionFailed = 134,
   kStreamsTopologyDescriptionUpdateFailed = 135,
   kControllerIdNotRegistered = 136,
+  // Weir's own, which only the admin API returns.
+  kConsentRequired = 10000,
 };
 
 // Kafka's name of the code, for example "NOT_LEADER_OR_FOLLOWER"; "UNKNOWN" for a number it lacks.

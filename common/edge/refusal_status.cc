@@ -70,6 +70,7 @@ StatusCode StatusCodeOf(ErrorCode code) {
     case ErrorCode::kGroupSubscribedToTopic:
     case ErrorCode::kInvalidTxnState:
     case ErrorCode::kSecurityDisabled:
+    case ErrorCode::kConsentRequired:
       return StatusCode::kFailedPrecondition;
     case ErrorCode::kLeaderNotAvailable:
     case ErrorCode::kBrokerNotAvailable:

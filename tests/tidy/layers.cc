@@ -100,6 +100,7 @@ const std::vector<std::string>& PureFolders() {
       "common/api/responses.h",
       "common/codec",
       "common/collections",
+      "common/consent",
       "common/era",
       "common/http/url.h",
       "common/machine",

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/command/consent.h"
+
+#include <iostream>
+
+#include "cli/command/commands.h"
+
+namespace weir::cli {
+
+int AskForConsent(const Common& common, std::span<const admin::v1::Effect> effects,
+                  const Question& question) {
+  std::cout.flush();
+  bool is_required = question.asks == Asks::kAlways;
+  for (const admin::v1::Effect& effect : effects) {
+    is_required |= effect.is_consent_required();
+    for (const auto& loss : effect.losses()) Complain("this " + loss.description());
+    for (const auto& each : effect.dependents()) Complain("warning: " + each.description());
+  }
+  if (is_required) return Confirmed(common, "nothing was changed", question.text);
+  return question.asks == Asks::kIfAttended ? ConfirmedIfAttended(common, question.text) : kOk;
+}
+
+}  // namespace weir::cli
