@@ -24,7 +24,7 @@ struct DecodedField {
     kOverLimit,
     // The reader may not read the schema.
     kDenied,
-    // Weir cannot parse the schema, or cannot tell which of its messages this is.
+    // Weir cannot parse the schema, or cannot tell which schema or which of its messages this is.
     kUndecidable,
   };
 
@@ -34,6 +34,7 @@ struct DecodedField {
   std::string_view type = {};
   std::string json = {};
   std::string error = {};
+  // With kUndecidable: the record may mean another schema than `schema_id`.
   bool is_ambiguous = false;
 
   bool is_decoded() const { return status == Status::kDecoded; }
@@ -54,6 +55,8 @@ class FieldDecoder {
   virtual int64_t miss_count() const { return 0; }
   // Those of them whose id another registry may have given out.
   virtual int64_t foreign_miss_count() const { return 0; }
+  // Whether the registry has the topic's own subject for that part.
+  virtual bool HasSubject(Part /*part*/) const { return false; }
 };
 
 // Decodes a key or a value when it is first asked for. It borrows the record's bytes.
@@ -70,6 +73,8 @@ class DecodedRecord {
   // Sets decoded_key and decoded_value, or clears them.
   void Show(size_t bytes_max, admin::v1::Record& record);
 
+  // As FieldDecoder::HasSubject.
+  bool HasSubject(Part part) const { return decoder_ != nullptr && decoder_->HasSubject(part); }
   // Of what it has decoded so far.
   size_t cost_bytes() const { return cost_bytes_; }
 

@@ -90,7 +90,7 @@ bool SnapshotDecoder::MayBeForeign(const schema::SchemaId& id, schema::Part part
   if (number == nullptr) return true;
   // Many keys are serialized longs, which begin like an id.
   const std::string& subject = subjects_[std::to_underlying(part)];
-  return *number > 0 && (part == schema::Part::kValue || HasSubject(state_, subject));
+  return *number > 0 && (part == schema::Part::kValue || registry::HasSubject(state_, subject));
 }
 
 const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, schema::Part part) {
