@@ -22,7 +22,7 @@ UNIT = re.compile(
 )
 UNIT_BY_SUFFIX = {"_ms": "millisecond", "_bytes": "byte"}
 RANGE = re.compile(r"\d to \S|\w or more|above \d|at most \S|either sign", re.IGNORECASE)
-LENGTH = re.compile(r"\d+ (random )?bytes")
+LENGTH = re.compile(r"\d+ (random |or more )?bytes")
 
 
 @dataclass
