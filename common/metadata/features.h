@@ -50,9 +50,12 @@ inline constexpr int32_t kRacksLevel = 15;
 // From this one on a mirror remembers what its source has copied from this cluster. An earlier
 // controller would forget that.
 inline constexpr int32_t kMirrorEchoesLevel = 16;
+// From this one on a topic records that it was created in a cluster with a bucket. An earlier
+// process would reject that record.
+inline constexpr int32_t kSafeDefaultsLevel = 17;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
-  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kMirrorEchoesLevel}};
+  static const std::vector<FeatureRange> supported = {{kMetadataFeature, 1, kSafeDefaultsLevel}};
   return supported;
 }
 

@@ -74,6 +74,7 @@ void Add(std::ostream& out, const v1::RemoveNodeRecord& record) {
 
 void Add(std::ostream& out, const v1::TopicRecord& record) {
   out << "topic " << record.name() << ' ' << UuidOf(record.topic_id()).ToString();
+  if (record.tiered_by_default()) out << " tiered by default";
 }
 
 void Add(std::ostream& out, const v1::RemoveTopicRecord& record) {

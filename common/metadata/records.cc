@@ -219,12 +219,14 @@ v1::Record ToRecord(const Topic& topic) {
   out.set_topic_id(topic.id.ToBytes());
   out.set_name(topic.name);
   out.set_created_at_ms(topic.created_at.ms);
+  out.set_tiered_by_default(topic.is_tiered_by_default);
   return record;
 }
 
 Topic FromRecord(const v1::TopicRecord& record) {
   Known(record);
-  return {TopicId(UuidOf(record.topic_id())), record.name(), WallTime{record.created_at_ms()}};
+  return {TopicId(UuidOf(record.topic_id())), record.name(), WallTime{record.created_at_ms()},
+          record.tiered_by_default()};
 }
 
 v1::Record ToRecord(const PartitionId& id, const Partition& partition) {

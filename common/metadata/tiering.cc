@@ -29,6 +29,15 @@ Answer<void> ValidateLocalLimits(const Image& image, const TopicId& topic,
   const std::string total_key = "retention." + unit;
   const std::string local_key = "local." + total_key;
   const std::string lag_key = "remote.copy.lag." + unit;
+  // A topic that asked for neither tiering nor a local limit is not refused for the cluster's local
+  // limits. If they exceed its total retention, that applies first.
+  const auto is_own = [&](const std::string& key) {
+    return image.configs.Contains({ConfigScope::kTopic, topic.ToString(), key});
+  };
+  if (EffectiveTopicConfig(image, topic, kRemoteStorageEnable).is_default && !is_own(local_key) &&
+      !is_own(lag_key)) {
+    return {};
+  }
   const int64_t total = NumberIn(EffectiveTopicConfig(image, topic, total_key));
   const int64_t configured = NumberIn(EffectiveTopicConfig(image, topic, local_key));
   const int64_t local = configured == -2 ? total : configured;
@@ -109,6 +118,11 @@ Answer<void> RequireRestorable(const Image& image) {
 int32_t TargetReplicationFactor(const Partition& partition) {
   return static_cast<int32_t>(partition.replicas.size()) -
          static_cast<int32_t>(partition.removing.size());
+}
+
+bool TiersNewTopic(const Image& image, std::string_view name) {
+  return !IsInternalTopic(name) && RequireLevel(image, kSafeDefaultsLevel, "") &&
+         RequireBuckets(image, "");
 }
 
 bool IsTiered(const Image& image, const TopicId& topic) {

@@ -41,6 +41,8 @@ ProducerId FirstProducerId(const Image& image);
 // The replication factor that the partition has once a reassignment is complete.
 int32_t TargetReplicationFactor(const Partition& partition);
 
+// The Topic::is_tiered_by_default of a topic that is created now.
+bool TiersNewTopic(const Image& image, std::string_view name);
 // TopicConfig::tiering.is_enabled, without reading the other settings.
 bool IsTiered(const Image& image, const TopicId& topic);
 Duration LossWindowOf(const Image& image);

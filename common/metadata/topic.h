@@ -15,6 +15,8 @@ struct Topic {
   TopicId id;
   std::string name;
   WallTime created_at;
+  // Its default for remote.storage.enable. A setting of the topic or the cluster overrides it.
+  bool is_tiered_by_default = false;
   bool operator==(const Topic&) const = default;
 };
 

@@ -262,7 +262,16 @@ EffectiveConfig EffectiveTopicConfig(const Image& image, const TopicId& topic,
     const std::string* value = image.configs.Find({scope, resource, std::string(key)});
     if (value != nullptr) return {*value, false};
   }
+  const Topic* named = key == kRemoteStorageEnable ? image.topics.Find(topic) : nullptr;
+  if (named != nullptr) return {std::string(BuiltInDefault(*named, key)), true};
   return {std::string(definition->default_value), true};
+}
+
+std::string_view BuiltInDefault(const Topic& topic, std::string_view key) {
+  if (key == kRemoteStorageEnable && topic.is_tiered_by_default) return "true";
+  const Definition* definition = FindTopicConfig(key);
+  CHECK(definition != nullptr) << "there is no topic config " << key;
+  return definition->default_value;
 }
 
 int32_t EffectiveMinInsync(const TopicConfig& config, const Partition& partition) {

@@ -106,6 +106,8 @@ struct EffectiveConfig {
 };
 EffectiveConfig EffectiveTopicConfig(const Image& image, const TopicId& topic,
                                      std::string_view key);
+// The value that holds if neither the topic nor the cluster sets `key`, which is known (CHECK).
+std::string_view BuiltInDefault(const Topic& topic, std::string_view key);
 
 // min(min.insync.replicas, number of replicas): Kafka's rule. Replicas that are joining do not
 // count yet, or a topic of one replica could not be written while it moves.

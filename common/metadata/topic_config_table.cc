@@ -345,8 +345,9 @@ const std::vector<Definition>& Table() {
        0,
        0,
        {},
-       "Whether the topic's records are uploaded to the bucket (tiered storage). Internal topics "
-       "are never tiered."},
+       "Whether the topic's records are uploaded to the bucket (tiered storage). The default is "
+       "true for a topic that was created while the nodes had a bucket. Internal topics are never "
+       "tiered."},
       {"retention.bytes",
        "-1",
        Kind::kNumber,

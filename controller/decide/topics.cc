@@ -8,6 +8,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
+#include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_name.h"
 #include "controller/decide/configs.h"
@@ -150,7 +151,8 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
       return {std::nullopt, std::unexpected(valid.error())};
     }
   }
-  metadata::Topic topic{command.new_id, command.name, now.wall};
+  metadata::Topic topic{command.new_id, command.name, now.wall,
+                        metadata::TiersNewTopic(tip, command.name)};
   Outcome created = TopicCreated{topic, shape.partitions, shape.replicas};
   Draft draft(tip);
   draft.Add(metadata::ToRecord(topic));

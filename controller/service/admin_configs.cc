@@ -51,8 +51,12 @@ void AddOfTopic(const Image& image, const TopicId& topic, admin::v1::GetConfigsR
     const std::string key(definition.key);
     const bool is_own =
         image.configs.Contains({metadata::ConfigScope::kTopic, topic.ToString(), key});
-    SetFallback(image, key, is_own ? "topic" : nullptr,
-                Add(key, metadata::EffectiveTopicConfig(image, topic, key), response));
+    auto* config = Add(key, metadata::EffectiveTopicConfig(image, topic, key), response);
+    SetFallback(image, key, is_own ? "topic" : nullptr, config);
+    if (metadata::EffectiveClusterConfig(image, key).is_default) {
+      config->set_default_value(
+          std::string(metadata::BuiltInDefault(*image.topics.Find(topic), key)));
+    }
   }
 }
 

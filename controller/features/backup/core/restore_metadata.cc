@@ -184,6 +184,10 @@ class DraftedRestoration final : private Restoration {
     if (!metadata::ValidateTopicName(topic.name) || metadata::IsInternalTopic(topic.name)) {
       return RefuseRecord("it has a topic with an invalid name");
     }
+    if (topic.is_tiered_by_default) {
+      RETURN_IF_ERROR(metadata::RequireLevel(draft_.image(), metadata::kSafeDefaultsLevel,
+                                             "the backup's topics"));
+    }
     new_topics_.push_back(topic.id);
     return Add(record);
   }

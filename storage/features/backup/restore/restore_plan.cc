@@ -230,8 +230,9 @@ std::map<std::string, std::string> KeptDefaults(const Backup& backup, const Topi
         is_whole_cluster
             ? !was.is_default
             : backup.image.configs.Contains({ConfigScope::kTopic, topic.ToString(), key});
-    const std::string here = metadata::EffectiveTopicConfig(cluster, TopicId(), key).value;
-    if (!comes_back && here != was.value) kept[key] = was.value;
+    metadata::EffectiveConfig here = metadata::EffectiveTopicConfig(cluster, TopicId(), key);
+    if (here.is_default) here.value = BuiltInDefault(*backup.image.topics.Find(topic), key);
+    if (!comes_back && here.value != was.value) kept[key] = was.value;
   }
   return kept;
 }

@@ -307,7 +307,8 @@ host::Task<Answer<void>> TopicRestorer::Create(const TopicCopy& copy) {
                      "another attempt is creating the topic " + marker.name +
                          ", or it has been created and deleted meanwhile; run it again");
   }
-  const metadata::Topic topic{marker.copy, marker.name, with_.host.clock.WallNow()};
+  const metadata::Topic topic{marker.copy, marker.name, with_.host.clock.WallNow(),
+                              copy.backup().image.topics.Find(marker.source)->is_tiered_by_default};
   std::vector<MetadataBatch> batches = TopicBatches(copy.backup(), marker.source, topic, image());
   // Without its record, a topic that has just been deleted is not created again.
   if (existed) std::erase_if(batches.front(), [](const auto& each) { return each.has_topic(); });

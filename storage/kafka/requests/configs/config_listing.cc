@@ -10,6 +10,7 @@
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/mirror.h"
+#include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "common/mirroring/settings.h"
 #include "storage/kafka/requests/cluster_view.h"
@@ -115,7 +116,8 @@ Answer<std::vector<ConfigListing::Config>> ConfigListing::Of(
 std::vector<ConfigListing::Config> ConfigListing::OfTopic(const metadata::Topic& topic) {
   const Own own{ValuesOf(ConfigScope::kTopic, topic.id.ToString()), Source::kTopic};
   std::vector<Config> configs;
-  for (const ConfigDefinition& definition : metadata::TopicConfigDefinitions()) {
+  for (ConfigDefinition definition : metadata::TopicConfigDefinitions()) {
+    definition.default_value = metadata::BuiltInDefault(topic, definition.key);
     if (!definition.is_of_cluster) configs.push_back(Describe(definition, definition.key, own));
   }
   if (!image_.IsMirrored(topic.id)) return configs;

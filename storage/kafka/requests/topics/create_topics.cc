@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "common/metadata/tiering.h"
+#include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "proto/admin/admin.pb.h"
 #include "storage/kafka/requests/broker.h"
@@ -83,6 +85,8 @@ Answer<admin::v1::CreateTopicRequest> ToAdmin(const Asked& asked, bool validate_
 // What holds for the topic from now on.
 std::vector<CreateTopicsResponse::Config> ConfigsOf(const metadata::Image& image,
                                                     const Asked& asked) {
+  // This node's metadata may not have the topic yet.
+  const metadata::Topic topic{.is_tiered_by_default = metadata::TiersNewTopic(image, asked.name)};
   std::vector<CreateTopicsResponse::Config> configs;
   for (const auto& definition : metadata::TopicConfigDefinitions()) {
     if (definition.is_of_cluster) continue;
@@ -100,7 +104,7 @@ std::vector<CreateTopicsResponse::Config> ConfigsOf(const metadata::Image& image
     } else if (usual != nullptr) {
       put(*usual, ConfigSource::kCluster);
     } else {
-      put(definition.default_value, ConfigSource::kDefault);
+      put(metadata::BuiltInDefault(topic, definition.key), ConfigSource::kDefault);
     }
   }
   return configs;
