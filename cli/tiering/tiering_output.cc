@@ -110,6 +110,11 @@ Json ScrubJson(const Bucket::Scrub& scrub) {
           {"error", TextOrNull(scrub.error())}};
 }
 
+const char* StatusOf(const Bucket::DamagedObject& object) {
+  if (object.unreadable()) return "UNREADABLE";
+  return object.missing() ? "MISSING" : "CORRUPT";
+}
+
 Json DamagedObjectsJson(const Bucket& bucket) {
   Json objects = Json::array();
   for (const Bucket::DamagedObject& object : bucket.damaged_objects()) {
@@ -118,7 +123,7 @@ Json DamagedObjectsJson(const Bucket& bucket) {
                        {"partition", object.partition()},
                        {"start", object.start_offset()},
                        {"end", object.end_offset()},
-                       {"status", object.missing() ? "MISSING" : "CORRUPT"},
+                       {"status", StatusOf(object)},
                        {"error", object.error()}});
   }
   return objects;

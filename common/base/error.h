@@ -22,6 +22,7 @@ struct Error {
     kInUse,        // Another process holds it: a folder, a port.
     kInvalid,      // What was asked makes no sense: a flag, a configuration.
     kUnavailable,  // Not now; later may do.
+    kUnreadable,   // It exists, and its store does not return it: an archived object.
   };
 
   Kind kind = Kind::kIo;

@@ -5,8 +5,9 @@
 // Every call has a deadline, and has retried what is worth retrying before it fails. A write that
 // failed may still take effect, even much later. Writes are unconditional: use each key once.
 //
-// Errors: kNotFound (no such key), kReadOnly (access is denied), kInvalid (no such bucket, or a
-// wrong region or range) and kUnavailable (everything that may pass).
+// Errors: kNotFound (no such key), kUnreadable (the object is archived), kReadOnly (access is
+// denied), kInvalid (no such bucket, or a wrong region or range) and kUnavailable (everything that
+// may pass).
 #pragma once
 
 #include <cstdint>
@@ -47,6 +48,12 @@ struct ListRequest {
   bool groups_folders = false;
   std::string continuation = {};
 };
+
+// Whether a read has failed because of the object, and not because of the store. An unreadable
+// object may still be intact, so only a missing or corrupt one can be given up.
+inline bool IsDamage(const Error& error) {
+  return error.is_missing_or_corrupt() || error.kind == Error::Kind::kUnreadable;
+}
 
 // Keys are relative to the store's prefix.
 class ObjectStore {

@@ -15,7 +15,7 @@ bool IsWrite(const BucketRequest& request) {
 
 bool TakesEffect(BucketOutcome outcome) {
   return outcome != BucketOutcome::kThrottled && outcome != BucketOutcome::kDenied &&
-         outcome != BucketOutcome::kTimedOut;
+         outcome != BucketOutcome::kArchived && outcome != BucketOutcome::kTimedOut;
 }
 
 bool TimesOut(BucketOutcome outcome) {
@@ -26,6 +26,9 @@ bool TimesOut(BucketOutcome outcome) {
 std::unexpected<Error> FailureOf(BucketOutcome outcome, const std::string& key) {
   if (outcome == BucketOutcome::kDenied) {
     return Fail(Error::Kind::kReadOnly, key + ": access is denied (403)");
+  }
+  if (outcome == BucketOutcome::kArchived) {
+    return Fail(Error::Kind::kUnreadable, key + ": the object is archived (403)");
   }
   if (outcome == BucketOutcome::kThrottled) {
     return Fail(Error::Kind::kUnavailable, key + ": the store is overloaded (503)");

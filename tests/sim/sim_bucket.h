@@ -40,6 +40,8 @@ enum class BucketOutcome : uint8_t {
   kThrottled,
   // No effect, and kReadOnly: a 403.
   kDenied,
+  // No effect, and kUnreadable: a read of an archived object.
+  kArchived,
   // No effect, and kUnavailable after the timeout.
   kTimedOut,
   // Takes effect, but the response is cut short: kUnavailable.

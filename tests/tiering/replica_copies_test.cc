@@ -2,7 +2,9 @@
 // Records that go from a replica into the bucket to repair it, and back to turn tiering off.
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/records/batch_builder.h"
@@ -97,6 +99,12 @@ class RepairTest : public ReplicaCopiesTest {
     bucket_->objects().erase(KeyOf(KeysOf("a"), object));
     return object;
   }
+  void FailReads(sim::BucketOutcome outcome, std::function<bool(const std::string&)> has_key) {
+    bucket_->Intercept([outcome, has_key = std::move(has_key)](const sim::BucketRequest& request) {
+      const bool fails = request.operation == sim::BucketOperation::kGet && has_key(request.key);
+      return fails ? std::optional(outcome) : std::nullopt;
+    });
+  }
   // As a later compaction would leave it, which older metadata does not know.
   void PutMergedObject(Serial serial = {LeaderEpoch(0), 1000}) {
     const std::vector<ManifestEntry> objects = ObjectsOf("a");
@@ -163,6 +171,50 @@ TEST_F(RepairTest, KeepsTheLastCopyUntilItIsUploadedAgain) {
   bucket_->Intercept(nullptr);
   AwaitRepaired();
   EXPECT_GT(StartOn(Leader()), Offset(30));
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(RepairTest, UploadsAnUnreadableObjectAgain) {
+  CreateTopic("a");
+  const Values values = Upload(40);
+  const Values keys = {KeyOf(KeysOf("a"), ObjectsOf("a").at(1)),
+                       KeyOf(KeysOf("a"), ObjectsOf("a").at(2))};
+  FailReads(sim::BucketOutcome::kDenied,
+            [keys](const std::string& key) { return std::ranges::count(keys, key) > 0; });
+  Scrub();
+  AwaitRepaired();
+  Configure("topics/a", {{"local.retention.ms", "1"}});
+  ASSERT_TRUE(Await([&] { return StartOn(Leader()) == Offset(40); }));
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(RepairTest, KeepsTheOnlyReadableCopyWhileEveryObjectIsArchived) {
+  CreateTopic("a");
+  const Values values = Upload(40);
+  FailReads(sim::BucketOutcome::kArchived,
+            [](const std::string& key) { return key.contains("/data/"); });
+  Scrub();
+  Configure("topics/a", {{"local.retention.bytes", "1"}});
+  RunFor(seconds(30));
+  EXPECT_THAT(Finding("damaged_objects"), testing::HasSubstr("unreadable"));
+  EXPECT_EQ(Finding("bucket_unavailable"), "");
+  EXPECT_EQ(StartOn(Leader()), Offset(0));
+  EXPECT_EQ(Consume("a"), values);
+}
+
+TEST_F(RepairTest, NeverDropsAnArchivedObjectThatNoReplicaHas) {
+  CreateTopic("a");
+  const Values values = Upload(40);
+  Offload(20);
+  const Values keys = {KeyOf(KeysOf("a"), ObjectsOf("a").at(1)),
+                       KeysOf("a").ManifestKey(RootOf("a").manifest.value())};
+  FailReads(sim::BucketOutcome::kArchived,
+            [keys](const std::string& key) { return std::ranges::count(keys, key) > 0; });
+  Scrub();
+  RunFor(seconds(30));
+  EXPECT_THAT(Finding("damaged_objects"), testing::HasSubstr("unreadable"));
+  bucket_->Intercept(nullptr);
+  AwaitRepaired();
   EXPECT_EQ(Consume("a"), values);
 }
 

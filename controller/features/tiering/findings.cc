@@ -63,6 +63,11 @@ bool HasTieredTopics(const metadata::Image& image) {
   return false;
 }
 
+const char* StateOf(const TieringReport::DamagedObject& object) {
+  if (object.is_unreadable()) return "unreadable in";
+  return object.is_missing() ? "missing from" : "corrupt in";
+}
+
 class TieringExamination {
  public:
   TieringExamination(const metadata::Image& image, Findings& findings)
@@ -225,13 +230,16 @@ class TieringExamination {
     Add(Finding::SEVERITY_UNHEALTHY, "damaged_objects",
         "topics/" + topic + "/partitions/" + std::to_string(id.index.value()),
         "the object with offsets " + std::to_string(first.start_offset()) + " to " +
-            std::to_string(first.end_offset() - 1) + " of " + NameOf(id) + " is " +
-            (first.is_missing() ? "missing from" : "corrupt in") + " the bucket" +
+            std::to_string(first.end_offset() - 1) + " of " + NameOf(id) + " is " + StateOf(first) +
+            " the bucket" +
             (more > 0 ? ", and " + std::to_string(more) + " more are damaged" : "") +
             ". weir bucket status lists the keys. Records that a replica has are uploaded again. "
-            "For the others, put back a copy and run weir bucket scrub, or give them up with weir "
-            "bucket discard " +
-            topic);
+            "For the others, " +
+            (first.is_unreadable()
+                 ? "restore the object from its archive or grant access, and run weir bucket scrub"
+                 : "put back a copy and run weir bucket scrub, or give them up with weir bucket "
+                   "discard " +
+                       topic));
   }
 
   const metadata::Image& image_;

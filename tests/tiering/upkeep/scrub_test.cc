@@ -40,6 +40,48 @@ TEST_F(ScrubTest, FindsMissingShortAndCorruptObjects) {
   EXPECT_TRUE(status().scrub.completed_at);
 }
 
+TEST_F(ScrubTest, ReportsUnreadableObjectsAndGoesOn) {
+  TestRemoteLog& log = AddTopic("a");
+  log.AppendObjects(9);
+  StartNode();
+  RunRound();
+  const std::map<std::string, sim::BucketOutcome> failing = {
+      {log.KeyOfObject(0), sim::BucketOutcome::kArchived},
+      {log.KeyOfObject(2), sim::BucketOutcome::kDenied},
+      {log.KeyOfObject(3), sim::BucketOutcome::kCutShort}};
+  bucket_.Intercept([failing](const sim::BucketRequest& request) {
+    return failing.contains(request.key) ? std::optional(failing.at(request.key)) : std::nullopt;
+  });
+  bucket_.Corrupt(log.KeyOfObject(8), 30);
+  Scrub();
+  ASSERT_THAT(status_.damaged,
+              testing::ElementsAre(Key(log.KeyOfObject(0)), Key(log.KeyOfObject(2)),
+                                   Key(log.KeyOfObject(3)), Key(log.KeyOfObject(8))));
+  for (const auto& [key, outcome] : failing) {
+    EXPECT_EQ(status_.damaged.at(key).error.kind, Error::Kind::kUnreadable) << key;
+  }
+  EXPECT_TRUE(status().scrub.completed_at);
+  bucket_.Intercept(nullptr);
+  Scrub();
+  EXPECT_THAT(status_.damaged, testing::ElementsAre(Key(log.KeyOfObject(8))));
+}
+
+TEST_F(ScrubTest, GoesOnAfterAnObjectThatItCannotJudge) {
+  TestRemoteLog& log = AddTopic("a");
+  log.AppendObjects(5);
+  StartNode();
+  RunRound();
+  bucket_.Intercept([prefix = log.KeyOfObject(1)](const sim::BucketRequest& request) {
+    return request.key.starts_with(prefix) ? std::optional(sim::BucketOutcome::kThrottled)
+                                           : std::nullopt;
+  });
+  bucket_.Corrupt(log.KeyOfObject(4), 30);
+  Scrub();
+  EXPECT_THAT(status_.damaged, testing::ElementsAre(Key(log.KeyOfObject(4))));
+  EXPECT_TRUE(status().scrub.error);
+  EXPECT_FALSE(status().scrub.completed_at);
+}
+
 TEST_F(ScrubTest, ReplacesANewestBackupThatTheBucketHasLost) {
   AddTopic("a").AppendObjects(1);
   StartNode();

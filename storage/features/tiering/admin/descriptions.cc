@@ -219,6 +219,7 @@ Bucket DescribeShardBucket(const Reading& shard, NodeId node, const metadata::Im
     out.set_start_offset(object.start.value());
     out.set_end_offset(object.end.value());
     out.set_missing(object.error.kind == Error::Kind::kNotFound);
+    out.set_unreadable(object.error.kind == Error::Kind::kUnreadable);
     out.set_error(PrintableMessage(object.error));
   }
   if (shard.status.maintenance) {

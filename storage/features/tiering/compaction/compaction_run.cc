@@ -23,8 +23,7 @@ using NextObject = Result<std::optional<ManifestEntry>>;
 // this run has not read is verified too.
 void ReportIfDamaged(const CompactionJob& job, Offset start, const Error& error) {
   const Offset end = job.remote().end;
-  if (error.is_missing_or_corrupt() && start < end)
-    job.report({job.keys.partition, start, end, error});
+  if (host::IsDamage(error) && start < end) job.report({job.keys.partition, start, end, error});
 }
 
 // Walks the objects that end above an offset. A long run outlives the manifest that it began with,

@@ -15,6 +15,7 @@
 #include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/maintenance/core/schedule.h"
 #include "storage/features/tiering/objects/manifest_cursor.h"
+#include "storage/features/tiering/tasks/unreadable_object.h"
 #include "storage/features/tiering/tasks/verified_object.h"
 
 namespace weir::tier {
@@ -23,6 +24,8 @@ namespace {
 // A request counts as at least this much, so the rate also bounds the number of requests.
 constexpr uint64_t kRequestBytesMin = 256 << 10;
 constexpr int kScrubAttemptsMax = 4;
+// More objects of a partition that cannot be judged mean that the store fails.
+constexpr size_t kUndecidedObjectsMax = 3;
 
 bool IsManifestKey(const std::string& key) {
   const auto parsed = ParseKey(key);
@@ -30,6 +33,10 @@ bool IsManifestKey(const std::string& key) {
 }
 
 std::string DamageAdvice(const Error& error) {
+  if (error.kind == Error::Kind::kUnreadable) {
+    return "It is uploaded again if a replica has its records. Otherwise make it readable, or "
+           "delete it from the bucket and give up its records with `weir bucket discard`";
+  }
   return std::string(error.kind == Error::Kind::kNotFound
                          ? "Check that no lifecycle rule deletes objects in this bucket. "
                          : "") +
@@ -81,12 +88,13 @@ class RangeScrub {
 host::Task<Result<void>> RangeScrub::Run() {
   std::string suspect;
   int attempts = 0;
-  for (Offset failed_at = position_; const auto failure = co_await Walk();) {
+  std::vector<Error> undecided;
+  for (Offset failed_at = position_; auto failure = co_await Walk();) {
     if (std::exchange(failed_at, position_) != position_) attempts = 0;
     const std::string key = KeyOf(keys_, failure->entry);
+    failure->error = co_await DiagnoseRead(parts_.scope.store(), key, failure->error);
     Result<void> outcome = std::unexpected(failure->error);
-    if (failure->error.kind == Error::Kind::kNotFound ||
-        failure->error.kind == Error::Kind::kCorrupt) {
+    if (host::IsDamage(failure->error)) {
       if (key == suspect || PLANTED_BUG("tiering: the scrub reports a replaced object")) {
         Report(key, *failure);
         position_ = failure->entry.end;
@@ -97,12 +105,16 @@ host::Task<Result<void>> RangeScrub::Run() {
       if (outcome) suspect = key;
     }
     if (++attempts == kScrubAttemptsMax) {
-      co_return std::unexpected(outcome ? failure->error : outcome.error());
+      undecided.push_back(outcome ? failure->error : outcome.error());
+      if (undecided.size() == kUndecidedObjectsMax || failure->entry.end <= position_) break;
+      position_ = failure->entry.end;
+      continue;
     }
     if (outcome) continue;
     const MaintenanceSchedule schedule(metadata::LossWindowOf(parts_.metadata.image()));
     co_await parts_.scope.Sleep(schedule.retry_delay);
   }
+  if (!undecided.empty()) co_return std::unexpected(undecided.front());
   ForgetRepaired();
   co_return Result<void>();
 }

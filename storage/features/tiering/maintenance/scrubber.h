@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the objects that the metadata references, verifies their checksums, and records those that
-// are missing or corrupt in the status. It holds at most two objects. One strand.
+// are missing, corrupt or unreadable in the status. It holds at most two objects. One strand.
 #pragma once
 
 #include <cstdint>

@@ -260,7 +260,7 @@ CachedObjects::Downloaded CachedObjects::Report(const Part& part, Downloaded dow
     return downloaded;
   }
   const Error& error = downloaded.error();
-  if (!error.is_missing_or_corrupt()) return std::unexpected(error);
+  if (!host::IsDamage(error)) return std::unexpected(error);
   if (suspects_.contains(place)) {
     LOG_EVERY_T(ERROR, 10) << "offsets " << part.start << " to " << part.end << " of "
                            << part.partition << " cannot be served: " << error;

@@ -132,7 +132,7 @@ void ReadStream::Failed(const Error& error, bool is_awaited) {
   window_.Close();
   if (!is_awaited || !is_waiting_) return Continue();
   // A second attempt, with the current root, may succeed.
-  if (error.is_missing_or_corrupt() && !std::exchange(has_retried_, true)) return Relist();
+  if (host::IsDamage(error) && !std::exchange(has_retried_, true)) return Relist();
   failure_ = error;
   Continue();
 }

@@ -36,7 +36,7 @@ template <class T, class Attempt>
 host::Task<T> RemoteSearch::Retried(Attempt attempt) {
   co_await host::Yield(view_.host.strand, &lifetime_);
   T result = co_await attempt();
-  if (result || !result.error().is_missing_or_corrupt()) co_return result;
+  if (result || !host::IsDamage(result.error())) co_return result;
   co_return co_await attempt();
 }
 

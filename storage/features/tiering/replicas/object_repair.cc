@@ -14,6 +14,7 @@
 #include "storage/features/tiering/objects/manifest_rebuild.h"
 #include "storage/features/tiering/replicas/replacement_upload.h"
 #include "storage/features/tiering/replicas/replica_reads.h"
+#include "storage/features/tiering/tasks/unreadable_object.h"
 #include "storage/features/tiering/tasks/verified_object.h"
 
 namespace weir::tier {
@@ -75,8 +76,10 @@ host::Task<Result<RepairReport>> ObjectRepair::Run() {
 // An object has to fail twice, because it may have been replaced and swept during the first walk.
 host::Task<Result<std::optional<FailedEntry>>> ObjectRepair::FindDamage(OffsetRange range) {
   std::optional<ObjectId> suspect;
-  while (const auto failure = co_await FindFailure(range)) {
-    if (!failure->error.is_missing_or_corrupt()) co_return std::unexpected(failure->error);
+  while (auto failure = co_await FindFailure(range)) {
+    failure->error = co_await DiagnoseRead(services_.scope.store(), KeyOf(keys_, failure->entry),
+                                           failure->error);
+    if (!host::IsDamage(failure->error)) co_return std::unexpected(failure->error);
     if (std::exchange(suspect, failure->entry.id) == failure->entry.id) co_return failure;
     range.start = std::max(range.start, failure->entry.base);
   }
@@ -153,6 +156,8 @@ host::Task<Result<std::optional<Offset>>> ObjectRepair::Rebuild(ManifestEntry pa
     const auto memory = co_await AcquireMemory(kObjectBytesMax);
     found = co_await RebuildEntries(services_.scope.host(), keys_, remote(), page);
   }
+  // A manifest without the unreadable objects would make garbage of them.
+  if (!found && found.error().kind == Error::Kind::kUnreadable) co_return std::nullopt;
   if (!found) co_return std::unexpected(found.error());
   if (!*found) co_return std::nullopt;
   job_.rewrite = services_.env.uploader.BeginRepair(job_.partition);

@@ -175,7 +175,7 @@ host::Task<Result<void>> PrefixDownload::CopyFromBucket() {
       services_.env.uploader.memory().Acquire((*next)->bytes, std::move(granted));
     });
     auto object = co_await ReadVerifiedObject(services_.scope.host(), keys_, **next);
-    if (!object && object.error().is_missing_or_corrupt()) {
+    if (!object && host::IsDamage(object.error())) {
       job_.report({job_.partition, (*next)->base, (*next)->end, object.error()});
     }
     if (!object) co_return std::unexpected(object.error());

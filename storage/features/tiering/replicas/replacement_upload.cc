@@ -66,7 +66,7 @@ host::Task<Result<void>> ReplacementUpload::Run(std::optional<Holder> holder, in
   CO_RETURN_IF_ERROR(co_await Salvage({entry_.base, held}));
   // The leader's state lacks the transactions that were open here, and have ended since.
   auto previous = co_await ReadPrevious();
-  if (held < holder->start || (!previous && previous.error().is_missing_or_corrupt()))
+  if (held < holder->start || (!previous && host::IsDamage(previous.error())))
     previous = LeaderStateAt(holder->start);
   if (!previous) co_return std::unexpected(previous.error());
   std::optional<NewObject> object(std::in_place, ObjectBuilder(held),
@@ -218,7 +218,7 @@ host::Task<Result<DataObject>> ReplacementUpload::ReadListed(Offset offset) {
     if (!entry) co_return std::unexpected(entry.error());
     if (*entry) {
       auto object = co_await ReadVerifiedObject(services_.scope.host(), keys_, **entry);
-      if (!object && object.error().is_missing_or_corrupt()) {
+      if (!object && host::IsDamage(object.error())) {
         report_.damaged[KeyOf(keys_, **entry)] = {job_.partition, (*entry)->base, (*entry)->end,
                                                   object.error()};
       }
@@ -248,8 +248,12 @@ host::Task<Result<void>> ReplacementUpload::Put(NewObject object, Offset end) {
 host::Task<Result<void>> ReplacementUpload::PutBuilt(BuiltObject built) {
   built.entry.id = job_.rewrite->NextId();
   objects_.push_back(built.entry);
-  co_return co_await PutObject(services_.scope.store(), KeyOf(keys_, built.entry),
-                               std::move(built.content));
+  CO_RETURN_IF_ERROR(co_await PutObject(services_.scope.store(), KeyOf(keys_, built.entry),
+                                        std::move(built.content)));
+  // The replicas may delete their copies next, and the cause of the damage may hit this object too.
+  const auto stored = co_await ReadVerifiedObject(services_.scope.host(), keys_, built.entry);
+  if (!stored) co_return std::unexpected(stored.error());
+  co_return Result<void>();
 }
 
 }  // namespace

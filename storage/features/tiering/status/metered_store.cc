@@ -18,7 +18,7 @@ Callback<void(Result<T>)> MeteredStore::Metered(StoreOperation operation, const 
   return lifetime_.Bind([this, operation, sent_bytes, topic = TopicOfKey(key).value_or(TopicId()),
                          started_at = pending_.insert(clock_.Now()),
                          done = std::move(done)](Result<T> result) mutable {
-    const bool has_failed = !result && result.error().kind != Error::Kind::kNotFound;
+    const bool has_failed = !result && !host::IsDamage(result.error());
     TopicUsage& usage =
         Count(operation, topic, *started_at, has_failed ? &result.error() : nullptr);
     pending_.erase(started_at);

@@ -133,6 +133,7 @@ std::optional<TieringReport> ShardMonitor::FindProblems() {
     out->set_start_offset(object.start.value());
     out->set_end_offset(object.end.value());
     out->set_is_missing(object.error.kind == Error::Kind::kNotFound);
+    out->set_is_unreadable(object.error.kind == Error::Kind::kUnreadable);
   }
   if (report.ByteSizeLong() == 0) return std::nullopt;
   report.set_location(store_.location());

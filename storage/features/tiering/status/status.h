@@ -89,13 +89,13 @@ struct MaintenanceStatus {
   ScrubStatus scrub;
 };
 
-// A referenced object that is missing or fails its checksum.
+// A referenced object that is missing, fails its checksum or cannot be read.
 struct DamagedObject {
   PartitionId partition;
   // The offsets [start, end) that cannot be read.
   Offset start;
   Offset end;
-  // kNotFound or kCorrupt.
+  // kNotFound, kCorrupt or kUnreadable.
   Error error;
 };
 

@@ -98,7 +98,7 @@ host::Task<Result<log::Producers>> ProducersAtStart(UploadServices& services,
     auto loaded = co_await LoadProducers(services.scope.host(), services.KeysOf(request.partition),
                                          request.remote);
     if (loaded) co_return loaded;
-    if (!loaded.error().is_missing_or_corrupt()) {
+    if (!host::IsDamage(loaded.error())) {
       services.BucketAnswered(std::unexpected(loaded.error()));
       co_return loaded;
     }

@@ -127,7 +127,7 @@ void RemoteLogEditor::BeginDraft(const Expiry& expiry,
 void RemoteLogEditor::DraftWritten(Result<std::optional<WrittenManifest>> written) {
   if (!written) {
     const auto& report = services_.env.status.damage_found;
-    if (report && written.error().is_missing_or_corrupt() && !remote_.is_empty()) {
+    if (report && host::IsDamage(written.error()) && !remote_.is_empty()) {
       report({id_, remote_.end - 1, remote_.end, written.error()});
     }
     services_.Failed(id_, draft_backoff_, written.error());

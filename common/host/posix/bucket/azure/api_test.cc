@@ -81,7 +81,7 @@ TEST(AzureResponse, SaysWhetherToRetryAndHidesTheSignature) {
       {503, "ServerBusy", kUnavailable, kRetry},
       {401, "InvalidAuthenticationInfo", kReadOnly, kRenewCredentials},
       {403, "AuthorizationPermissionMismatch", kReadOnly, kNone},
-      {409, "BlobArchived", kReadOnly, kNone},
+      {409, "BlobArchived", kUnreadable, kNone},
   };
   for (const auto& [status, code, kind, remedy] : cases) {
     const std::string body =

@@ -67,7 +67,7 @@ std::optional<Diagnosis> DiagnoseCode(const std::string& code) {
       {"RequestTimeTooSkewed",
        {kUnavailable, Remedy::kNone, "synchronize the clocks of this machine and the store"}},
       {"InvalidObjectState",
-       {kReadOnly, Remedy::kNone,
+       {kUnreadable, Remedy::kNone,
         "restore the object from its archive tier, and remove the lifecycle rule that moved it"}},
       {"ExpiredToken", expired},
       {"InvalidToken", expired},
