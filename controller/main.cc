@@ -123,7 +123,8 @@ int Run(const weir::flags::Loaded& loaded) {
   const auto settings =
       weir::access::ReadSecurityFlags({weir::security::ProcessRole::kController,
                                        id,
-                                       {{"internal", config.listen}, {"http", FLAGS_http_listen}}},
+                                       {{"internal", config.listen}, {"http", FLAGS_http_listen}},
+                                       {weir::host::MachineName(), config.advertised}},
                                       loaded);
   if (!settings) return weir::host::Complain(kProgram, settings.error());
   const auto transport = LoadTransportSecurity(*settings);

@@ -159,8 +159,7 @@ DEFINE_string(console_listen, "",
               "Empty: disabled.");
 DEFINE_string(console_url, "",
               "The URL at which users reach the console through a proxy or a DNS alias, as in "
-              "https://example.com/weir/. Without it, the console accepts only IP addresses, "
-              "localhost and this node's own host names.");
+              "https://example.com/weir/.");
 DEFINE_bool(console_read_only, false, "The console and the HTTP API refuse every change.");
 DEFINE_string(console_oidc_client_id, "",
               "The console's client id at the OpenID Connect provider of --oauth_issuer. Empty: "
@@ -302,6 +301,7 @@ weir::Result<void> ReadControllerFlags(weir::storage::StorageNodeConfig* config)
 
 std::vector<weir::host::Endpoint> OwnEndpoints(const weir::storage::StorageNodeConfig& config) {
   std::vector<weir::host::Endpoint> endpoints = {weir::host::MachineName()};
+  if (config.console.url) endpoints.push_back(config.console.url->host);
   for (const weir::storage::Listening* each : {&config.advertised, &config.listen}) {
     endpoints.insert(endpoints.end(), {each->client, each->internal});
     for (const auto& listener : each->kafka) endpoints.push_back(listener.endpoint);
@@ -321,7 +321,7 @@ weir::Result<void> ReserveListenerName(const weir::storage::StorageNodeConfig& c
 
 weir::Result<void> ReadConsoleFlags(const weir::flags::Loaded& loaded,
                                     weir::storage::StorageNodeConfig* config) {
-  auto console = weir::console::ReadFlags(loaded, OwnEndpoints(*config));
+  auto console = weir::console::ReadFlags(loaded);
   if (!console) return std::unexpected(console.error());
   config->console = *std::move(console);
   config->console.files = weir::console::EmbeddedFiles();
@@ -412,6 +412,7 @@ weir::access::ProcessDescription Describe(weir::storage::StorageNodeConfig& conf
   const weir::storage::Listening& bound = config.listen;
   const weir::storage::Listening& told = config.advertised;
   weir::access::ProcessDescription node{weir::security::ProcessRole::kNode, config.id.value(), {}};
+  node.other_endpoints = OwnEndpoints(config);
   for (const weir::storage::KafkaListener& each : bound.kafka) {
     node.listeners.push_back(
         {each.name, each.endpoint, ToldToClients(each, told.kafka), "--advertise_kafka"});

@@ -9,14 +9,28 @@
 #include <chrono>
 #include <utility>
 
+#include "common/base/excerpt.h"
 #include "common/host/recent_causes.h"
 #include "common/host/tls.h"
+#include "common/http/host_check.h"
 
 namespace weir::http {
 namespace {
 
 constexpr size_t kReadBytes = 16 << 10;
 constexpr Duration kDiscardTimeout = std::chrono::seconds(5);
+
+bool ServesHostOf(const ServerState& server, const Request& request) {
+  return HasTrustedHost(request, server.transport.host_names) ||
+         (server.options.serves_programs_at_any_host && !MayComeFromBrowser(request));
+}
+
+std::string UnknownHostMessage(const Request& request) {
+  constexpr size_t kQuotedBytesMax = 200;
+  return "this process does not know the name " + Excerpt(request.Header("host"), kQuotedBytesMax) +
+         ", which another web site could own; use its IP address, or add the name to "
+         "--http_host_names";
+}
 
 // A line end in a value would begin a header of somebody else's choice.
 std::string HeaderLine(const std::string& name, std::string value) {
@@ -218,6 +232,7 @@ void Connection::Serve() {
   request.caller.authorization = std::move(authorization);
   request.caller.certificate = socket_->peer_certificate();
   request.connection = status_;
+  if (!ServesHostOf(*server_, request)) return Reject(403, UnknownHostMessage(request));
   // The body counts for as long as the responder works on it, even if the client disconnects.
   server_->responder(
       std::move(request),

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/time.h"
 #include "common/http/message.h"
@@ -22,6 +23,8 @@ struct Transport {
   security::ClientAuth client_auth = security::ClientAuth::kRequested;
   // Becomes Caller::listener.
   std::string listener{security::kHttpListener};
+  // This process's names, for the check of the Host header.
+  std::vector<std::string> host_names = {};
 
   static Transport Of(const security::Settings& settings,
                       std::string_view listener = security::kHttpListener);
@@ -34,6 +37,9 @@ struct Options {
   size_t connections_max = 32;
   // A connection that it does not admit is closed unread. Null admits all.
   std::function<bool(const host::Endpoint& peer)> admits = {};
+  // A request for an untrusted host (host_check.h) gets status 403, unless this is set and no
+  // browser has sent it. Scrapers and clients can then use any DNS alias.
+  bool serves_programs_at_any_host = true;
 
   size_t head_bytes_max = 16 << 10;
   size_t body_bytes_max = 16 << 10;

@@ -54,7 +54,8 @@ Transport Transport::Of(const security::Settings& settings, std::string_view lis
           .client_auth = settings.tls.ClientAuthOf(listener, is_required && admits_probes
                                                                  ? security::ClientAuth::kRequested
                                                                  : settings.tls.client_auth),
-          .listener = std::string(listener)};
+          .listener = std::string(listener),
+          .host_names = settings.host_names};
 }
 
 Server::Server(host::Host host, Responder responder, Options options)

@@ -100,6 +100,13 @@ TEST(HttpTransport, WaivesARequiredCertificateOnlyForProbes) {
   EXPECT_EQ(Transport::Of(settings, "console").client_auth, security::ClientAuth::kRequired);
 }
 
+TEST_F(HttpServer, ServesAnUnknownHostToProgramsButNotToBrowsers) {
+  const std::string head = "GET /echo?secret HTTP/1.1\r\nHost: other.example\r\n";
+  EXPECT_THAT(Visit(head + "\r\n")->heard, EndsWith("secret\n"));
+  EXPECT_THAT(Visit(head + "Accept-Language:\r\nAccept: */*\r\n\r\n")->heard,
+              AllOf(StartsWith("HTTP/1.1 403"), EndsWith("--http_host_names\n")));
+}
+
 TEST_F(HttpServer, SaysWhatWouldBeRight) {
   EXPECT_THAT(Visit("GET / HTTP/1.1\r\n\r\n")->heard, EndsWith("there are /echo /late /who\n"));
   EXPECT_THAT(Visit("POST /echo HTTP/1.1\r\n\r\n")->heard, StartsWith("HTTP/1.1 405"));

@@ -130,6 +130,8 @@ struct Settings {
   // The listeners for clients that still accept plaintext and anonymous callers during a migration,
   // whatever their protocol.
   std::set<std::string, std::less<>> migrating;
+  // The names at which browsers reach the HTTP listeners, in lower case and without a final dot.
+  std::vector<std::string> host_names = {};
   TlsSettings tls;
   AuthenticationSettings authentication;
   AuthorizationSettings authorization;

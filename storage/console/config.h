@@ -27,8 +27,6 @@ struct Config {
   host::Endpoint listen;
   // Where users reach it through a proxy.
   std::optional<http::BaseUrl> url;
-  // Names of this node, in lower case, that a request's Host header may have.
-  std::vector<std::string> host_names;
   bool is_read_only = false;
   // Empty: no login by OpenID Connect.
   std::string oidc_client_id;

@@ -84,16 +84,9 @@ Result<void> ReadOidc(const flags::Loaded& loaded, Config& config) {
   return {};
 }
 
-void AddHostName(const host::Endpoint& endpoint, Config& config) {
-  std::string name = http::LowerCase(host::HostOf(endpoint));
-  if (name.ends_with('.')) name.pop_back();
-  if (!name.empty()) config.host_names.push_back(std::move(name));
-}
-
 }  // namespace
 
-Result<Config> ReadFlags(const flags::Loaded& loaded,
-                         const std::vector<host::Endpoint>& own_endpoints) {
+Result<Config> ReadFlags(const flags::Loaded& loaded) {
   Config config;
   const std::string listen_text = ValueOf(loaded, "console_listen");
   if (listen_text.empty()) return config;
@@ -105,8 +98,6 @@ Result<Config> ReadFlags(const flags::Loaded& loaded,
     if (!url) return std::unexpected(url.error());
     config.url = *url;
   }
-  AddHostName(config.listen, config);
-  for (const host::Endpoint& endpoint : own_endpoints) AddHostName(endpoint, config);
   config.is_read_only = ValueOf(loaded, "console_read_only") == "true";
   RETURN_IF_ERROR(ReadOidc(loaded, config));
   return config;

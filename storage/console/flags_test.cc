@@ -17,7 +17,7 @@ Result<Config> Read(std::map<std::string, std::string> values) {
   values.try_emplace("console_listen", ":9295");
   flags::Loaded loaded{.as_written = values};
   for (const auto& [name, value] : values) loaded.flags.push_back({name, value});
-  return ReadFlags(loaded, {"Node-1.Example.:9292", "", "machine"});
+  return ReadFlags(loaded);
 }
 
 std::string ErrorOf(const std::map<std::string, std::string>& values) {
@@ -30,7 +30,6 @@ TEST(ConsoleFlags, AreNormalized) {
   ASSERT_TRUE(config);
   EXPECT_EQ(config->listen, "0.0.0.0:9295");
   EXPECT_EQ(config->url->ToString(), "https://example.com/weir/");
-  EXPECT_THAT(config->host_names, testing::ElementsAre("0.0.0.0", "node-1.example", "machine"));
 }
 
 TEST(ConsoleFlags, NameTheFlagThatIsWrong) {

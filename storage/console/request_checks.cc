@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/console/request_checks.h"
 
-#include <arpa/inet.h>
-
-#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -22,18 +19,6 @@ http::Response Forbidden(const std::string& reason, const std::string& message) 
       edge::StatusOf(host::StatusCode::kPermissionDenied, reason, message));
 }
 
-bool IsIpAddress(const std::string& host) {
-  in6_addr address{};
-  return inet_pton(host.contains(':') ? AF_INET6 : AF_INET, host.c_str(), &address) == 1;
-}
-
-bool IsKnownHost(const Config& config, std::string host) {
-  if (config.url && host == config.url->host) return true;
-  if (host.ends_with('.')) host.pop_back();
-  return IsIpAddress(host) || host == "localhost" || host.ends_with(".localhost") ||
-         std::ranges::count(config.host_names, host) > 0;
-}
-
 // The origin that the request is addressed to, if the browser has used this scheme.
 std::optional<http::BaseUrl> TargetOf(const http::Request& request, bool is_https) {
   return http::ParseBaseUrl((is_https ? "https://" : "http://") +
@@ -50,16 +35,8 @@ bool IsOwnOrigin(const Config& config, const http::Request& request, std::string
 
 }  // namespace
 
-std::optional<http::Response> CheckHost(const Config& config, const http::Request& request) {
-  // Every browser sends the header, and some health checks do not.
-  if (request.Header("host").empty()) return std::nullopt;
-  const auto target = TargetOf(request, false);
-  if (target && IsKnownHost(config, target->host)) return std::nullopt;
-  return Forbidden("UNKNOWN_HOST",
-                   "this node does not serve the console as " +
-                       Excerpt(request.Header("host"), kQuotedBytesMax) +
-                       "; start it with --console_url set to the URL that you use, or use its IP "
-                       "address");
+http::Response UnknownHost(const std::string& message) {
+  return Forbidden("UNKNOWN_HOST", message + ", or set --console_url to the URL that you use");
 }
 
 std::optional<http::Response> CheckOrigin(const Config& config, const http::Request& request) {

@@ -4,16 +4,17 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "common/http/message.h"
 #include "storage/console/config.h"
 
 namespace weir::console {
 
-// Each returns the response that refuses the request, or nothing.
+// The response to a request whose Host header the server has refused (common/http/host_check.h).
+http::Response UnknownHost(const std::string& message);
 
-// A site can point its own name at this node (DNS rebinding), so the name must be a known one.
-std::optional<http::Response> CheckHost(const Config& config, const http::Request& request);
+// Each returns the response that refuses the request, or nothing.
 
 // Refuses what a browser sends on behalf of another origin.
 std::optional<http::Response> CheckOrigin(const Config& config, const http::Request& request);

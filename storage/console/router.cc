@@ -73,6 +73,8 @@ http::Response LoginFailure(const Refusal& refusal, const http::Request& request
 http::Options ServerOptions() {
   return {.keeps_alive = true,
           .connections_max = 128,
+          // The admin API does not depend on telling a browser from a program.
+          .serves_programs_at_any_host = false,
           .head_bytes_max = 32 << 10,
           .body_bytes_max = 16 << 20,
           .total_request_bytes_max = 32 << 20,
@@ -85,7 +87,8 @@ http::Options ServerOptions() {
           .responder_timeout = seconds(90),
           .write_timeout = seconds(30),
           .error_response = [](int status, const std::string& message) {
-            return WithSecurityHeaders(gateway::ErrorResponse(status, message));
+            return WithSecurityHeaders(status == 403 ? UnknownHost(message)
+                                                     : gateway::ErrorResponse(status, message));
           }};
 }
 
@@ -93,7 +96,6 @@ void Router::Serve(http::Request request, http::Respond respond) {
   respond = [inner = std::move(respond)](http::Response response) mutable {
     inner(WithSecurityHeaders(std::move(response)));
   };
-  if (auto refusal = CheckHost(config_, request)) return respond(*std::move(refusal));
   // A proxy may or may not have removed the path of --console_url.
   const std::string prefix = config_.url ? config_.url->path : "/";
   if (request.path + "/" == prefix) {

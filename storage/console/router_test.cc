@@ -32,8 +32,7 @@ class ConsoleRouter : public testing::Test {
     respond({.body = Bytes::FromString(request.path)});
   }
 
-  Config config_{.host_names = {"node-1"},
-                 .files = {{"/index.html", "text/html", R"(W/"1")", "plain", "gzipped"}}};
+  Config config_{.files = {{"/index.html", "text/html", R"(W/"1")", "plain", "gzipped"}}};
   bool is_logged_in_ = true;
   Router router_{config_,
                  {.auth = Echo,
@@ -48,19 +47,11 @@ class ConsoleRouter : public testing::Test {
   http::Response response_;
 };
 
-TEST_F(ConsoleRouter, ServesOnlyHostsThatNoOtherSiteCanOwn) {
-  config_.url = http::ParseBaseUrl("https://proxy.example");
-  for (const char* host : {"127.0.0.1:1", "10.1.2.3", "[::1]:9295", "LOCALHOST:80", "a.localhost",
-                           "Node-1.:9295", "proxy.example"}) {
-    EXPECT_EQ(Get("/api", {{"host", host}}), "/api") << host;
-  }
-  for (const char* host : {"other.example", "127.0.0.1.other.example", "localhost.other.example",
-                           "node-1.other.example", "other.example@node-1", "notlocalhost"}) {
-    for (const char* path : {"/", "/api", "/auth/session"}) {
-      EXPECT_EQ(Get(path, {{"host", host}}), "403") << host << path;
-    }
-  }
-  EXPECT_THAT(response_.body.ToString(), HasSubstr("--console_url"));
+TEST(ConsoleServer, RefusesAnUnknownHostToProgramsTooAndNamesItsFlag) {
+  const http::Options options = ServerOptions();
+  EXPECT_FALSE(options.serves_programs_at_any_host);
+  EXPECT_THAT(options.error_response(403, "unknown").body.ToString(),
+              testing::AllOf(HasSubstr("UNKNOWN_HOST"), HasSubstr("--console_url")));
 }
 
 TEST_F(ConsoleRouter, RefusesOtherOriginsExceptForFilesAndTheOidcCallback) {

@@ -33,8 +33,7 @@ def ask_console(space: Namespace, arguments: str) -> str:
 def check_console(space: Namespace) -> None:
     assert "<html" in ask_console(space, "-f http://localhost:9295/")
     assert "topics/greetings" in ask_console(space, f"-f http://{LIST_TOPICS}")
-    # The Service's name needs --console_url.
-    assert "UNKNOWN_HOST" in ask_console(space, f"-H 'Host: weir-console' http://{LIST_TOPICS}")
+    assert "UNKNOWN_HOST" in ask_console(space, f"-H 'Host: page.example' http://{LIST_TOPICS}")
 
 
 def console(space: Namespace) -> None:

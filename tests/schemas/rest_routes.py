@@ -294,11 +294,13 @@ class Routes(unittest.TestCase):
                 self.assert_error(code, line, sent, words)
         self.assert_error(40401, "GET /subjects/bad/versions")
 
-    def test_any_host_name_is_served_but_no_web_page_changes_anything(self):
+    def test_programs_use_any_host_name_but_no_web_page_reads_or_changes_anything(self):
         register = "POST /subjects/forged/versions"
         for kind in ("text/plain", "application/x-www-form-urlencoded", "text/plain;json", ""):
             self.assert_error(415, register, body("int"), headers={"Content-Type": kind})
-        page = {"Host": "rebound.example", "Origin": "http://rebound.example"}
+        rebound = {"Host": "rebound.example", "Accept-Language": "en"}
+        self.assert_error(403, "GET /subjects", words="--http_host_names", headers=rebound)
+        page = {"Origin": "http://other.example"}
         self.assert_error(403, register, body("int"), headers=page)
         self.assert_error(403, "DELETE /config", headers=page)
         self.assert_error(40401, "GET /subjects/forged/versions", headers=page)

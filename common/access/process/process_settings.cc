@@ -13,6 +13,7 @@
 
 #include "common/flags/values.h"
 #include "common/host/endpoint.h"
+#include "common/http/url.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_name.h"
 
@@ -335,6 +336,25 @@ bool Authenticates(const security::Settings& settings, const std::string& listen
          (UsesTls(protocol) && settings.tls.ClientAuthOf(listener) == ClientAuth::kRequired);
 }
 
+std::vector<std::string> ReadHostNames(FlagReader& flags, const ProcessDescription& process) {
+  std::vector<host::Endpoint> endpoints = flags.List("http_host_names");
+  for (const std::string& name : endpoints) {
+    if (name.contains(':') || name.contains('/') || !http::ParseBaseUrl("http://" + name)) {
+      flags.Reject("--http_host_names: " + flags::Printable(name) +
+                   " is not a DNS name without scheme, port or wildcard, as in weir.example.com");
+    }
+  }
+  for (const Listener& listener : process.listeners) endpoints.push_back(listener.bound);
+  endpoints.insert(endpoints.end(), process.other_endpoints.begin(), process.other_endpoints.end());
+  std::vector<std::string> names;
+  for (const host::Endpoint& endpoint : endpoints) {
+    std::string name = http::LowerCase(host::HostOf(endpoint));
+    if (name.ends_with('.')) name.pop_back();
+    if (!name.empty() && std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+  }
+  return names;
+}
+
 }  // namespace
 
 std::string ProcessSettings::name() const {
@@ -346,6 +366,7 @@ Result<ProcessSettings> ParseProcessSettings(ProcessDescription process, const F
   ProcessSettings settings{.process = std::move(process)};
   settings.security.tls = ReadTls(reader);
   ReadProtocols(reader, settings);
+  settings.security.host_names = ReadHostNames(reader, settings.process);
   settings.security.authentication = ReadAuthentication(reader);
   settings.security.authorization = ReadAuthorization(reader);
   settings.token_secret_path = reader.Text("delegation_token_secret_file");

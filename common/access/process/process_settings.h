@@ -31,6 +31,8 @@ struct ProcessDescription {
   security::ProcessRole role = security::ProcessRole::kNode;
   int32_t id = 0;
   std::vector<Listener> listeners;
+  // Further addresses and names of the process, with or without a port. Some may be empty.
+  std::vector<host::Endpoint> other_endpoints = {};
 };
 
 struct AuditSettings {

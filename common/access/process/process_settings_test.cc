@@ -34,6 +34,18 @@ TEST(ProcessSettings, SecureNothingByDefault) {
   EXPECT_EQ(settings->audit.events, AuditEvents());
 }
 
+TEST(ProcessSettings, ListTheNamesThatBrowsersMayUse) {
+  const ProcessDescription node{.listeners = {{"http", "Bound.Example:1"}, {"console", ""}},
+                                .other_endpoints = {"Node-1.Example.:9292", "", "machine"}};
+  const auto settings = ParseProcessSettings(node, {{"http_host_names", "Alias.Example, machine"}});
+  ASSERT_TRUE(settings) << settings.error();
+  EXPECT_THAT(settings->security.host_names,
+              ElementsAre("alias.example", "machine", "bound.example", "node-1.example"));
+  for (const char* wrong : {"https://a.example", "a.example:8081", "*.example", "a.example/b"}) {
+    EXPECT_FALSE(Parse({{"http_host_names", wrong}})) << wrong;
+  }
+}
+
 TEST(ProcessSettings, GiveEachLoginMethodAPrefixOfItsOwn) {
   const auto settings = Parse({{"principal_prefixes", "oauth=idp/, Certificate=tls/"}});
   ASSERT_TRUE(settings) << settings.error();

@@ -34,6 +34,10 @@ DEFINE_string(listener_security, "",
 DEFINE_string(migrating_listeners, "",
               "Any of client, http and schema-registry: they still accept plaintext and anonymous "
               "callers, whatever their protocol.");
+DEFINE_string(http_host_names, "",
+              "Further DNS names, with commas between them, at which browsers may reach this "
+              "process's HTTP listeners without TLS. Its own names, IP addresses and the private "
+              "names of containers need no entry.");
 DEFINE_string(sasl_mechanisms, "",
               "The SASL mechanisms to accept. Empty: SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN, with "
               "OAUTHBEARER and GSSAPI if they are configured.");
