@@ -444,6 +444,35 @@ TEST_F(TieredHealthOf, AnObjectThatTwoNodesReportIsDamagedOnce) {
                           "10 to 19 of orders/0 is missing from the bucket\\. [^\n]*\n"));
 }
 
+TEST_F(TieredHealthOf, AnUnreadableObjectIsNotToBeGivenUp) {
+  ReportOf(1, "damaged_objects { end_offset: 20 is_unreadable: true }")
+      .mutable_damaged_objects(0)
+      ->set_topic_id(kOrders.ToBytes());
+  EXPECT_THAT(Told(), testing::HasSubstr("orders/0 is unreadable in the bucket"));
+  EXPECT_THAT(Told(), testing::Not(testing::HasSubstr("discard")));
+}
+
+TEST_F(TieredHealthOf, NamesTheTopicsWhoseRecordsNoBackupHas) {
+  uint64_t count = 0;
+  const auto add = [&](const std::string& name, bool is_tiered) {
+    const TopicId id(Uuid::FromRandom(8, ++count));
+    facts_.image.topics.Set(id, {.id = id, .name = name, .is_tiered_by_default = is_tiered});
+    facts_.image.topic_ids.Set(name, id);
+    return id.ToString();
+  };
+  add("__consumer_offsets", false);
+  const std::string uploaded = add("uploaded", true);
+  EXPECT_EQ(Told(), "");
+  add("plain", false);
+  facts_.image.configs.Set({metadata::ConfigScope::kTopic, uploaded, "remote.log.copy.disable"},
+                           "true");
+  EXPECT_THAT(Told(), testing::MatchesRegex(
+                          "\\? topics_not_backed_up topics/plain: [^\n]* empty: plain\\.[^\n]*\n"
+                          "\\? topics_not_backed_up topics/uploaded: [^\n]*disable=false\n"));
+  for (int i = 10; i < 40; ++i) add("t" + std::to_string(i), false);
+  EXPECT_THAT(Told(), testing::HasSubstr("t27, t28 and 11 more."));
+}
+
 TEST_F(TieredHealthOf, ANodeWithoutABucketAndAnUnfinishedRestoreAreUnhealthy) {
   ChangeNode(3, [](auto& node) { node.features.pop_back(); });
   facts_.image.bucket.is_restoring = true;

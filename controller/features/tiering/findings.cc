@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/features/tiering/findings.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "common/metadata/internal_topics.h"
 #include "common/metadata/tiering.h"
+#include "common/metadata/topic_config.h"
 
 namespace weir::service {
 namespace {
@@ -63,6 +67,20 @@ bool HasTieredTopics(const metadata::Image& image) {
   return false;
 }
 
+bool IsUploaded(const metadata::Image& image, const TopicId& topic) {
+  if (!metadata::IsTiered(image, topic)) return false;
+  const auto stopped = metadata::EffectiveTopicConfig(image, topic, "remote.log.copy.disable");
+  return metadata::ParseBool(stopped.value) != true;
+}
+
+std::string ListOf(const std::vector<std::string>& names) {
+  constexpr size_t kNamedMax = 20;
+  std::string list = names.front();
+  for (size_t i = 1; i < std::min(names.size(), kNamedMax); ++i) list += ", " + names[i];
+  if (names.size() <= kNamedMax) return list;
+  return list + " and " + std::to_string(names.size() - kNamedMax) + " more";
+}
+
 const char* StateOf(const TieringReport::DamagedObject& object) {
   if (object.is_unreadable()) return "unreadable in";
   return object.is_missing() ? "missing from" : "corrupt in";
@@ -86,6 +104,20 @@ class TieringExamination {
                 "records nor serve those in the bucket. Restart it with the --bucket flags of the "
                 "other nodes");
     }
+  }
+
+  // A backup has the state of the internal topics without their logs.
+  void ExamineTopics() {
+    if (image_.bucket.is_restoring || !metadata::RequireBuckets(image_, "")) return;
+    std::vector<std::string> untiered;
+    std::vector<std::string> stopped;
+    for (const auto& [name, id] : image_.topic_ids) {
+      if (metadata::IsInternalTopic(name) || IsUploaded(image_, id)) continue;
+      (metadata::IsTiered(image_, id) ? stopped : untiered).push_back(name);
+    }
+    AddNotBackedUp(untiered, "the records", "bring them back empty", "remote.storage.enable=true");
+    AddNotBackedUp(stopped, "the new records", "end where their uploads were stopped",
+                   "remote.log.copy.disable=false");
   }
 
   // Uploads and backups fail whenever the bucket cannot be used, so that cause hides them.
@@ -159,6 +191,15 @@ class TieringExamination {
     const std::string name = first ? NameOf(*first) : "a deleted partition";
     if (partitions.count() == 1) return name;
     return name + " and " + std::to_string(partitions.count() - 1) + " more";
+  }
+
+  void AddNotBackedUp(const std::vector<std::string>& topics, const std::string& records,
+                      const char* consequence, const char* setting) {
+    if (topics.empty()) return;
+    Add(Finding::SEVERITY_WARNING, "topics_not_backed_up",
+        topics.size() == 1 ? "topics/" + topics.front() : "",
+        "no backup has " + records + " of these topics, so a restore would " + consequence + ": " +
+            ListOf(topics) + ". To upload them, run weir topic configure TOPIC " + setting);
   }
 
   void AddClaimProblem(NodeId node, const TieringReport& report) {
@@ -258,6 +299,7 @@ void FindTieringProblems(const HealthFacts& facts, Findings& findings) {
   examination.ExamineMetadata();
   for (const auto& [node, report] : nodes) examination.ExamineNode(node, report);
   examination.ExamineDamage(nodes);
+  examination.ExamineTopics();
 }
 
 }  // namespace weir::service
