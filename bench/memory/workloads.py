@@ -90,6 +90,7 @@ class Workloads:
         self.tenth = megabytes * 100_000 // RECORD_BYTES
         self.stop = threading.Event()
         self.progress: dict[str, int] = {}
+        weir.ask("config", "set", "remote.storage.enable=false")
         for topic, configs in TOPICS.items():
             weir.create(topic, PARTITIONS, weir.nodes, flushes=True, configs=configs)
         weir.ask("config", "set", "weir.remote.loss.window.ms=10000")

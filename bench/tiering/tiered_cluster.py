@@ -20,6 +20,7 @@ from tests.s3.store import BUCKET, Store
 Figures = dict[str, float]
 
 TIERED = {"remote.storage.enable": "true"}
+UNTIERED = {"remote.storage.enable": "false"}
 # The records leave the disk as soon as they are in the bucket.
 REMOTE_ONLY = {**TIERED, "local.retention.ms": 1000}
 PATIENCE_S = 300
@@ -37,7 +38,8 @@ class TieredCluster:
     ) -> str:
         """Returns the name of a new topic, which has three replicas if there are three nodes."""
         topic = uuid.uuid4().hex
-        self.weir.create(topic, partitions, 3 if self.weir.nodes == 3 else 1, flushes, configs)
+        replicas = 3 if self.weir.nodes == 3 else 1
+        self.weir.create(topic, partitions, replicas, flushes, {**UNTIERED, **configs})
         if configs.keys() >= TIERED.keys():
             self.wait_for(topic, "the first commit", lambda each: each["remote_end"] == 0)
         return topic

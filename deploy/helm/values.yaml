@@ -85,7 +85,7 @@ console:
 schemaRegistry:
   enabled: false
 
-# The bucket of tiered storage. Each topic turns it on with remote.storage.enable.
+# The bucket of tiered storage. With it, new topics are uploaded by default.
 tieredStorage:
   # s3://NAME/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX, with a prefix that no other cluster uses.
   # Empty: no tiered storage.

@@ -160,7 +160,7 @@ TEST_F(RestoreSchemas, AreNotReusedAfterAnotherNodeHasBegunABackup) {
 }
 
 TEST_F(RestoreSchemas, AreReadAfterTheUploadsThatABackupWaitsFor) {
-  ASSERT_TRUE(old_->cluster.CreateTopic("copies", 1, 3, {}));
+  ASSERT_TRUE(old_->cluster.CreateTopic("copies", 1, 3, {{"remote.storage.enable", "false"}}));
   auto route = Named<admin::v1::CreateRouteRequest>("routes/copies");
   route.set_source("orders");
   route.add_rules()->set_pattern("{}");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clusters that are lost, and restored from their bucket by others.
 #include "common/metadata/tiering.h"
+#include "common/metadata/topic_config.h"
 #include "proto/admin/queues.pb.h"
 #include "proto/admin/routes.pb.h"
 #include "tests/cluster/restore_fixture.h"
@@ -8,8 +9,25 @@
 namespace weir::cluster {
 namespace {
 
+TEST_F(Restore, BringsBackATopicThatHasNoSettings) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 3, {}));
+  old_->Produce("plain", Numbers(0, 5));
+  old_->PassLossWindow();
+  LoseOldCluster();
+
+  Site site(2, bucket_);
+  EXPECT_THAT(site.Restore().warnings(), testing::IsEmpty());
+  EXPECT_EQ(site.Read("plain"), Numbers(0, 5));
+  const metadata::Image image = site.cluster.metadata();
+  const auto tiering =
+      metadata::EffectiveTopicConfig(image, image.TopicNamed("plain")->id, "remote.storage.enable");
+  EXPECT_EQ(tiering.value, "true");
+  EXPECT_TRUE(tiering.is_default);
+}
+
 TEST_F(Restore, BringsBackRecordsSettingsAndAccounts) {
-  ASSERT_TRUE(old_->cluster.CreateTopic("scratch", 1, 1, {{"retention.ms", "123456"}}));
+  ASSERT_TRUE(old_->cluster.CreateTopic(
+      "scratch", 1, 1, {{"retention.ms", "123456"}, {"remote.storage.enable", "false"}}));
   old_->Produce("scratch", Numbers(0, 3));
   old_->Seek("cleaner", "scratch", 3);
   ASSERT_TRUE(old_->changes.CreateUser("alice"));

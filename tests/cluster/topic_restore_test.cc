@@ -337,6 +337,14 @@ TEST_F(TopicRestore, CopiesWhatADiscardCanUseForALostObject) {
   EXPECT_EQ(old_->Read("orders"), Numbers(0, 30));
 }
 
+TEST_F(TopicRestore, KeepsTheTieringThatTheTopicHadByDefault) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 3, {}));
+  old_->Produce("plain", Numbers(0, 5));
+  old_->PassLossWindow();
+  EXPECT_THAT(Complete(RequestFor("plain", "again")).warnings(), IsEmpty());
+  EXPECT_EQ(old_->Read("again"), Numbers(0, 5));
+}
+
 TEST_F(TopicRestore, KeepsTheTieringThatTheTopicHadFromTheCluster) {
   old_->Configure({{"remote.storage.enable", "true"}});
   ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 3, {}));
@@ -390,7 +398,7 @@ TEST_F(TopicRestore, NamesTheRoutesThatCopyItsRecordsAgain) {
 }
 
 TEST_F(TopicRestore, SaysWhyThereIsNothingToRestore) {
-  ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 1, {}));
+  ASSERT_TRUE(old_->cluster.CreateTopic("plain", 1, 1, {{"remote.storage.enable", "false"}}));
   old_->PassLossWindow();
   EXPECT_THAT(WhyNot(RequestFor("plain", "again")), HasSubstr("was not tiered"));
   EXPECT_THAT(WhyNot(RequestFor("ordres")), HasSubstr("is in no backup"));

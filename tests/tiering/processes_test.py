@@ -9,6 +9,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+import confluent_kafka.admin
+
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from tests.s3.store import Store
@@ -209,6 +211,26 @@ class Tiering(unittest.TestCase):
             )
             self.assertEqual(second.weir("bucket", "status")["nodes"][0]["claim"], "FOREIGN")
         self.cluster.await_health()
+
+    def test_a_topic_without_settings_is_uploaded_and_a_manifest_leaves_that_alone(self) -> None:
+        cluster = self.cluster
+        manifest = cluster.folder / "topic.yaml"
+        manifest.write_text("kind: topic\nname: applied\n")
+        cluster.run("weir", "apply", "-f", str(manifest), "--yes")
+        cluster.run("weir", "apply", "-f", str(manifest), "--prune", "config", "--check")
+        self.assertNotIn("remote.storage", cluster.run("weir", "export", "topic:applied"))
+        admin = confluent_kafka.admin.AdminClient(
+            {"bootstrap.servers": cluster.bootstrap_servers()}
+        )
+        admin.create_topics([confluent_kafka.admin.NewTopic("created", 1)])["created"].result()
+        cluster.produce("created", RECORDS[:5])
+        cluster.await_offload("created", 5, is_local_deleted=False)
+        for topic in ("applied", "created"):
+            resource = confluent_kafka.admin.ConfigResource("topic", topic)
+            config = admin.describe_configs([resource])[resource].result()["remote.storage.enable"]
+            self.assertEqual((config.value, config.is_default), ("true", True))
+        cluster.weir("topic", "create", "scratch", "-cremote.storage.enable=false")
+        cluster.await_finding("topics_not_backed_up", "empty: scratch.")
 
     def test_a_deleted_topic_leaves_the_bucket(self) -> None:
         folder = self.objects_of("deleted")

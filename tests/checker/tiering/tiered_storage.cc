@@ -100,7 +100,8 @@ void TieredStorage::Configure() {
   std::erase_if(partitions_,
                 [this](const auto& each) { return !image_.partitions.Contains(each.first); });
   for (const auto& [topic_id, topic] : image_.topics) {
-    if (EffectiveTopicConfig(image_, topic_id, metadata::kRemoteStorageEnable).is_default) continue;
+    const auto tiering = EffectiveTopicConfig(image_, topic_id, metadata::kRemoteStorageEnable);
+    if (tiering.is_default && !topic.is_tiered_by_default) continue;
     const metadata::TopicConfig config = TopicConfigOf(image_, topic_id);
     image_.ForEachPartition(topic_id, [&](const PartitionId& id, const auto& assignment) {
       std::unique_ptr<TieredPartition>& partition = partitions_[id];

@@ -20,7 +20,7 @@
 
 namespace weir::checker {
 
-// A partition of a topic that sets remote.storage.enable, to either value.
+// A partition of a topic that is tiered by default, or sets remote.storage.enable to either value.
 struct TieredPartition {
   TieredPartition(const std::string& name, const metadata::TopicConfig& config, Findings& findings);
 

@@ -136,6 +136,51 @@ TEST_F(Tiering, ByDefaultCannotBeTurnedOffUnderATopicWithRecords) {
   EXPECT_EQ(CodeOf(reset), kNone);
 }
 
+class TieringByDefault : public Tiering {
+ protected:
+  void Upgrade() {
+    Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kSafeDefaultsLevel));
+  }
+  bool IsTiered(const PartitionId& id) const { return metadata::IsTiered(image(), id.topic); }
+};
+
+TEST_F(TieringByDefault, HoldsForNewTopicsWhichKeepTheirLocalRetention) {
+  const PartitionId earlier = Create("earlier", 1, {});
+  Upgrade();
+  const PartitionId id = Create("new", 1, {{"retention.ms", "9"}});
+  EXPECT_FALSE(IsTiered(earlier));
+  EXPECT_FALSE(IsTiered(Create("__consumer_offsets", 1, {{"cleanup.policy", "compact"}})));
+  EXPECT_TRUE(IsTiered(id));
+  EXPECT_EQ(metadata::TopicConfigOf(image(), id.topic).tiering.local_retention_ms, 9);
+  EXPECT_EQ(Upload(id, 0, 10), kNone);
+}
+
+TEST_F(TieringByDefault, NeedsABucketOnEveryNode) {
+  Upgrade();
+  metadata::Node node = *image().nodes.Find(NodeId(2));
+  node.features.pop_back();
+  Write(metadata::ToRecord(node));
+  EXPECT_FALSE(IsTiered(Create("t", 1, {})));
+}
+
+TEST_F(TieringByDefault, YieldsToASettingAndSurvivesAReset) {
+  Upgrade();
+  const PartitionId id = Create("t", 1, {{"remote.storage.enable", "false"}});
+  EXPECT_FALSE(IsTiered(id));
+  ASSERT_TRUE(Submit(UpdateConfigs{.resource = "t", .resets_others = true}));
+  EXPECT_TRUE(IsTiered(id));
+  ASSERT_TRUE(Configure("", {{"remote.storage.enable", "false"}}));
+  EXPECT_FALSE(IsTiered(id));
+  EXPECT_FALSE(IsTiered(Create("later", 1, {})));
+}
+
+TEST_F(TieringByDefault, RefusesOnlyLocalLimitsThatTheTopicSetsItself) {
+  Upgrade();
+  ASSERT_TRUE(Configure("", {{"local.retention.ms", "100"}}));
+  EXPECT_TRUE(IsTiered(Create("t", 1, {{"retention.ms", "9"}})));
+  EXPECT_FALSE(Configure("t", {{"local.retention.ms", "10"}}));
+}
+
 TEST_F(Tiering, GivesLocalRetentionAnEffectOnlyWhileItIsOn) {
   const TopicId topic = Create("t", 1, {{"retention.ms", "9"}, {"local.retention.ms", "5"}}).topic;
   EXPECT_EQ(metadata::TopicConfigOf(image(), topic).tiering.local_retention_ms, 9);

@@ -134,7 +134,8 @@ class Assessment {
       add(kAdvice,
           "these topics are tiered at the source, and all their records would be copied to local "
           "disks",
-          "set remote.storage.enable here as soon as the mirror has created them");
+          "give this cluster a bucket, and set their local retention as soon as the mirror has "
+          "created them");
     }
   }
 
