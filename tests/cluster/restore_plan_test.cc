@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a restore does with a backup, against a controller's decisions and without a simulation.
+#include "common/metadata/share_config.h"
+#include "common/mirroring/settings.h"
 #include "storage/features/backup/restore/restore_plan.h"
 
 #include <gtest/gtest.h>
@@ -80,6 +82,21 @@ TEST_F(RestorePlan, SplitsALargeClusterAndRestoresItsAclsFirst) {
     ++leaders[partition.leader];
   }
   EXPECT_NEAR(leaders[NodeId(1)], leaders[NodeId(2)], 2);
+}
+
+TEST_F(RestorePlan, RestoresTheSettingsThatOnlyTheClusterSets) {
+  using metadata::ConfigScope;
+  const std::string topic = old_.Create("orders").topic.ToString();
+  const std::string value = "main";
+  for (const metadata::ConfigKey& key :
+       {metadata::ConfigKey{ConfigScope::kTopic, topic, std::string(mirror::kFormerMirrorKey)},
+        metadata::ConfigKey{ConfigScope::kGroup, "workers", metadata::kDeadLetterOwnerKey}}) {
+    old_.Write(metadata::ToRecord(key, &value));
+    const Result<Backup> backup = DecodeBackup(EncodeBackup(TakeBackup()));
+    ASSERT_TRUE(backup) << backup.error();
+    Restore(*backup);
+    EXPECT_TRUE(new_.image().configs.Contains(key)) << key.key;
+  }
 }
 
 TEST_F(RestorePlan, ChangesNothingWhenItIsRepeated) {

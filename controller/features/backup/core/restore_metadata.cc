@@ -8,19 +8,16 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/client_metrics_config.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
-#include "common/metadata/group_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/leader_racks.h"
 #include "common/metadata/placement.h"
 #include "common/metadata/security_records.h"
-#include "common/metadata/share_config.h"
+#include "common/metadata/stored_config.h"
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_name.h"
-#include "common/mirroring/settings.h"
 #include "controller/decide/configs.h"
 #include "controller/decide/draft.h"
 #include "controller/decide/partitions.h"
@@ -32,17 +29,6 @@ namespace {
 using metadata::ConfigScope;
 using metadata::Image;
 using metadata::v1::Record;
-
-Answer<void> ValidateRestored(const metadata::ConfigKey& key, const std::string& value) {
-  if (key.scope == ConfigScope::kGroup && key.key == metadata::kDeadLetterOwnerKey) return {};
-  if (key.scope == ConfigScope::kTopic && key.key == mirror::kFormerMirrorKey) return {};
-  // The cluster's bounds may have changed since a group's value was set.
-  if (key.scope == ConfigScope::kGroup) return metadata::ValidateGroupConfigKey(key.key);
-  if (key.scope == ConfigScope::kClientMetrics) {
-    return metadata::ValidateClientMetricsConfig(key.key, value);
-  }
-  return metadata::ValidateTopicConfig(key.key, value, key.scope);
-}
 
 // Adds the records of one command to a draft.
 class DraftedRestoration final : private Restoration {
@@ -161,7 +147,7 @@ class DraftedRestoration final : private Restoration {
     if (auto allowed = CheckSettingLevel(draft_.image(), key.key); !allowed) {
       return RefuseRecord(allowed.error().message);
     }
-    if (auto valid = ValidateRestored(key, record.config().value()); !valid) {
+    if (auto valid = metadata::ValidateStoredConfig(key, record.config().value()); !valid) {
       return RefuseRecord(valid.error().message);
     }
     return Add(record);

@@ -9,7 +9,7 @@
 #include "common/metadata/mirror.h"
 #include "common/metadata/route.h"
 #include "common/metadata/snapshot.h"
-#include "common/metadata/topic_config.h"
+#include "common/metadata/stored_config.h"
 #include "storage/features/tiering/core/envelope.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/partition/proto_ids.h"
@@ -22,10 +22,10 @@ constexpr int kTokenRandomBits = 20;
 
 // Readers of an image rely on its settings being valid.
 Result<void> ValidateBackupConfigs(const metadata::Image& image) {
-  using metadata::ConfigScope;
   for (const auto& [key, value] : image.configs) {
-    if (key.scope != ConfigScope::kCluster && key.scope != ConfigScope::kTopic) continue;
-    if (auto valid = metadata::ValidateTopicConfig(key.key, value, key.scope); !valid) {
+    // Nothing reads the settings of the old cluster's nodes.
+    if (key.scope == metadata::ConfigScope::kNode) continue;
+    if (auto valid = metadata::ValidateStoredConfig(key, value); !valid) {
       return Fail(Error::Kind::kInvalid,
                   "the backup needs a later version of Weir: " + valid.error().message);
     }
