@@ -21,6 +21,8 @@ using admin::v1::Bucket;
 
 // Longer than the node waits for the checks of the others.
 constexpr Duration kBucketCheckTimeout = std::chrono::seconds(125);
+// Two backups in a row can each wait six minutes for uploads, with the default loss window.
+constexpr Duration kBackupTimeout = std::chrono::minutes(20);
 constexpr Duration kScrubPollInterval = std::chrono::milliseconds(500);
 
 struct ScrubOptions {
@@ -111,6 +113,50 @@ host::Task<int> ListBackups(Cluster& cluster, Common common) {
   }
   Print(common, listing);
   co_return kOk;
+}
+
+host::Task<int> CreateBackup(Cluster& cluster, Common common) {
+  using Response = admin::v1::CreateBackupResponse;
+  admin::v1::CreateBackupRequest request;
+  request.set_validate_only(true);
+  // With the usual timeout, so that a cluster that cannot be reached is reported soon.
+  const auto possible = co_await Ask<Response>(cluster, "Restores/CreateBackup", request);
+  if (!possible) co_return Complain(possible.error());
+  if (common.dry_run) {
+    PrintObject(common, {{"status", StatusOf(common)}});
+    co_return kOk;
+  }
+  request.set_validate_only(false);
+  client::Admin patient(cluster.host, cluster.routing,
+                        {std::max(cluster.patience.overall, kBackupTimeout),
+                         std::max(cluster.patience.overall, kBackupTimeout)});
+  const auto taken = co_await host::Await<client::Outcome<Response>>([&](auto done) {
+    patient.Call<Response>("Restores/CreateBackup", request, std::move(done));
+  });
+  if (!taken) co_return Complain(taken.error());
+  Json report = {{"status", StatusOf(common)},
+                 {"backup", taken->backup()},
+                 {"backed_up_at", FormatMoment({taken->backed_up_at_ms()})}};
+  const Json incomplete = ListOf(taken->incomplete_topics());
+  if (common.for_programs()) report["incomplete_topics"] = incomplete;
+  PrintObject(common, report);
+  if (incomplete.empty()) co_return kOk;
+  std::cerr << "weir: warning: the backup lacks records of these topics, which are not tiered or "
+               "not uploaded yet: "
+            << TextOf(incomplete) << '\n';
+  co_return kOk;
+}
+
+void AddBackup(CLI::App* noun, Invocation& invocation) {
+  CLI::App* backup = noun->add_subcommand("backup", "Take a backup now, and wait for it");
+  backup->footer(
+      "It uploads what tiered topics have so far, and names the topics whose records it lacks.\n"
+      "Examples:\n"
+      "  weir bucket backup\n"
+      "  weir bucket backup --format json");
+  AddFormat(backup, invocation);
+  AddDryRun(backup, invocation);
+  OnCluster(backup, invocation, CreateBackup);
 }
 
 void AddScrub(CLI::App* noun, Invocation& invocation) {
@@ -230,7 +276,7 @@ host::Task<int> CheckBucket(Cluster& cluster, Common common) {
 
 void AddBucketCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* noun =
-      app.add_subcommand("bucket", "Show, scrub and repair the bucket of tiered storage");
+      app.add_subcommand("bucket", "Take backups, and show, scrub and repair the bucket");
   noun->require_subcommand(1);
   CLI::App* status =
       noun->add_subcommand("status", "Show the bucket's owner, last backup and damaged objects");
@@ -246,6 +292,7 @@ void AddBucketCommands(CLI::App& app, Invocation& invocation) {
       "Examples:\n  weir bucket backups\n  weir bucket backups --format json");
   AddFormat(backups, invocation);
   OnCluster(backups, invocation, ListBackups);
+  AddBackup(noun, invocation);
   AddScrub(noun, invocation);
   AddDiscardBackupsCommand(noun, invocation);
   AddDiscard(noun, invocation);

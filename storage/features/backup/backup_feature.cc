@@ -5,10 +5,13 @@
 #include <utility>
 #include <vector>
 
+#include "common/edge/serve.h"
 #include "common/host/relay.h"
+#include "proto/node/node_backups.pb.h"
 #include "storage/features/backup/access_rules.h"
 #include "storage/features/backup/collect/group_backup_service.h"
 #include "storage/features/backup/collect/take_backup.h"
+#include "storage/features/backup/create_backup.h"
 #include "storage/features/backup/restore/restore_service.h"
 #include "storage/features/backup/restore_point/log_cuts.h"
 #include "storage/features/backup/restore_point/restore_point_service.h"
@@ -42,7 +45,11 @@ struct BackupFeature::State {
 };
 
 BackupFeature::BackupFeature(const storage::ShardCore& core, ShardTier& tier)
-    : FeatureOf(core), tier_(tier), state_(std::make_shared<State>(tier)) {
+    : FeatureOf(core),
+      tier_(tier),
+      state_(std::make_shared<State>(tier)),
+      create_backup_(std::get<host::UnaryMethod>(
+          edge::Serve(node::v1::NodeBackups::kCreateBackup, &tier, CreateBackup).second)) {
   tier.WriteBackupsWith(std::bind_front(&State::Write, state_));
 }
 
@@ -55,7 +62,8 @@ void BackupFeature::Start(storage::FeaturePorts& /*ports*/) {
 // A call may arrive on any thread, and must find the copy that the previous call has begun.
 host::Methods BackupFeature::ClientMethods() {
   const BackupFeature& first = *shards_.front();
-  host::Methods methods;
+  host::Methods methods = {
+      edge::Serve(admin::v1::Restores::kCreateBackup, &core_, ForwardCreateBackup)};
   for (const auto& [name, method] : first.restore_methods_) {
     methods[name] = host::ServedOn(first.core_.host.strand, core_.host.strand,
                                    &std::get<host::UnaryMethod>(method));
@@ -69,6 +77,9 @@ host::Methods BackupFeature::InternalMethods() {
     cutting.push_back({&shard->core_.host.strand, &shard->state_->cuts});
   host::Methods methods = GroupBackupMethods(core_.coordinators);
   methods.merge(RestorePointMethods(&core_.host.strand, core_.coordinators, std::move(cutting)));
+  const BackupFeature& first = *shards_.front();
+  methods[node::v1::NodeBackups::kCreateBackup] =
+      host::ServedOn(first.core_.host.strand, core_.host.strand, &first.create_backup_);
   return methods;
 }
 

@@ -27,7 +27,9 @@ class BackupFeature final : public storage::FeatureOf<BackupFeature> {
   ShardTier& tier_;
   // The tier shares it, because a backup's tasks last until the replicas are destroyed.
   const std::shared_ptr<State> state_;
+  // These are served on the first shard.
   host::Methods restore_methods_;
+  const host::UnaryMethod create_backup_;
 };
 
 }  // namespace weir::tier

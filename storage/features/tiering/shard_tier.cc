@@ -54,10 +54,13 @@ void ShardTier::StartBackgroundWork(const ShardTier& first) {
   background_->Reconsider();
 }
 
+Maintenance* ShardTier::maintenance() const {
+  return background_ != nullptr ? background_->maintenance() : nullptr;
+}
+
 Result<void> ShardTier::StartScrub(std::optional<TopicId> topic) {
-  Maintenance* maintenance = background_ != nullptr ? background_->maintenance() : nullptr;
-  if (maintenance == nullptr) return Fail(Error::Kind::kInvalid, "this node has no bucket");
-  return maintenance->StartScrub(topic);
+  if (maintenance() == nullptr) return Fail(Error::Kind::kInvalid, "this node has no bucket");
+  return maintenance()->StartScrub(topic);
 }
 
 void ShardTier::ClaimChanged() {

@@ -51,6 +51,8 @@ class ShardTier {
   // As in Maintenance.
   Result<void> StartScrub(std::optional<TopicId> topic);
 
+  // Null before StartBackgroundWork, without a bucket, and except on the first shard.
+  Maintenance* maintenance() const;
   // Null before StartBackgroundWork.
   ReplicaWork* replica_work() const { return replica_work_.get(); }
 

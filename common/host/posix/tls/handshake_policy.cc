@@ -126,19 +126,31 @@ Result<PeerCertificate> VerifyPeer(X509_STORE_CTX* check, const HandshakePolicy&
 }
 
 std::optional<ProcessRole> RoleThatServes(std::string_view method) {
-  constexpr std::array kOfNodes = {
-      "/weir.node.v1.Replication/",    "/weir.node.v1.Coordination/",
-      "/weir.node.v1.LeaderRecords/",  "/weir.node.v1.Load/",
-      "/weir.node.v1.Witness/",        "/weir.admin.v1.Coordinators/",
-      "/weir.admin.v1.Transactions/",  "/weir.admin.v1.Groups/",
-      "/weir.node.v1.Audit/",          "/weir.admin.v1.Statistics/",
-      "/weir.node.v1.NodeStatistics/", "/weir.node.v1.ShareState/",
-      "/weir.node.v1.GroupBackup/",    "/weir.node.v1.Routing/",
-      "/weir.node.v1.NodeQueues/",     "/weir.admin.v1.Tiering/",
-      "/weir.node.v1.NodeTiering/",    "/weir.node.v1.RestorePoints/",
-      "/weir.node.v1.SchemaLog/",      "/weir.node.v1.NodeSchemaUsage/",
-      "/weir.node.v1.MirrorStatus/",   "/weir.node.v1.MirrorComparison/",
-      "/weir.node.v1.MirrorOffsets/",  "/weir.log."};
+  constexpr std::array kOfNodes = {"/weir.node.v1.Replication/",
+                                   "/weir.node.v1.Coordination/",
+                                   "/weir.node.v1.LeaderRecords/",
+                                   "/weir.node.v1.Load/",
+                                   "/weir.node.v1.Witness/",
+                                   "/weir.admin.v1.Coordinators/",
+                                   "/weir.admin.v1.Transactions/",
+                                   "/weir.admin.v1.Groups/",
+                                   "/weir.node.v1.Audit/",
+                                   "/weir.admin.v1.Statistics/",
+                                   "/weir.node.v1.NodeStatistics/",
+                                   "/weir.node.v1.ShareState/",
+                                   "/weir.node.v1.GroupBackup/",
+                                   "/weir.node.v1.Routing/",
+                                   "/weir.node.v1.NodeQueues/",
+                                   "/weir.admin.v1.Tiering/",
+                                   "/weir.node.v1.NodeTiering/",
+                                   "/weir.node.v1.RestorePoints/",
+                                   "/weir.node.v1.SchemaLog/",
+                                   "/weir.node.v1.NodeSchemaUsage/",
+                                   "/weir.node.v1.MirrorStatus/",
+                                   "/weir.node.v1.MirrorComparison/",
+                                   "/weir.node.v1.MirrorOffsets/",
+                                   "/weir.node.v1.NodeBackups/",
+                                   "/weir.log."};
   if (!method.starts_with("/weir.") || method.starts_with("/weir.admin.v1.Processes/")) return {};
   const bool is_of_nodes =
       std::ranges::any_of(kOfNodes, [&](const char* prefix) { return method.starts_with(prefix); });

@@ -3,6 +3,8 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
+#include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -42,12 +44,16 @@ class Maintenance::Rounds {
 
   void FollowSettings();
   void BackUpAfterRepairs();
+  void BackUpNow(BackupCallback done);
+  // Fails the requests that wait for a backup.
+  void Resign();
   RemoteScrubber& scrubber() { return scrubber_; }
 
  private:
   void WakeSoon() { timer_.Set(parts_.host.clock.Now()); }
   void RequestBackup();
   void Wake();
+  void Respond(const Result<WrittenBackup>& outcome);
   // Returns the time of the backup from which the next one is scheduled.
   host::Task<Result<WallTime>> BackUpIfDue(bool is_requested);
   host::Task<Result<SweepRound>> PrepareSweep(std::vector<BackupName> backups);
@@ -64,6 +70,9 @@ class Maintenance::Rounds {
   // Set while the newest backups are requested ones, which do not postpone the schedule.
   std::optional<WallTime> last_scheduled_at_;
   bool is_backup_requested_ = false;
+  // Operators' requests for the running backup, and for the next one.
+  std::vector<BackupCallback> running_requests_;
+  std::vector<BackupCallback> next_requests_;
   bool is_backing_up_ = false;
   bool is_sweeping_ = false;
   host::DeadlineTimer timer_;
@@ -110,16 +119,34 @@ void Maintenance::Rounds::RequestBackup() {
   WakeSoon();
 }
 
+void Maintenance::Rounds::BackUpNow(BackupCallback done) {
+  next_requests_.push_back(std::move(done));
+  RequestBackup();
+}
+
+void Maintenance::Rounds::Resign() {
+  std::ranges::move(std::exchange(next_requests_, {}), std::back_inserter(running_requests_));
+  Respond(Fail(Error::Kind::kUnavailable, "this node has stopped maintaining the bucket"));
+}
+
+void Maintenance::Rounds::Respond(const Result<WrittenBackup>& outcome) {
+  for (BackupCallback& done : std::exchange(running_requests_, {})) {
+    parts_.host.strand.Post([done = std::move(done), outcome]() mutable { done(outcome); });
+  }
+}
+
 void Maintenance::Rounds::Wake() {
   if (std::exchange(is_backing_up_, true)) return;
   const bool is_requested = std::exchange(is_backup_requested_, false);
+  running_requests_ = std::exchange(next_requests_, {});
   host::Spawn<Result<WallTime>>(
       BackUpIfDue(is_requested), [this, is_requested](Result<WallTime> last) {
         is_backing_up_ = false;
         RecordOutcome(status().backup_error, last ? Result<void>() : std::unexpected(last.error()),
                       "cannot back up the metadata to the bucket");
+        if (!last) Respond(std::unexpected(last.error()));
         if (!last && is_requested) is_backup_requested_ = true;
-        if (last && is_backup_requested_) return WakeSoon();
+        if ((last && is_backup_requested_) || !next_requests_.empty()) return WakeSoon();
         const Duration delay = last ? schedule_.UntilBackup(*last, parts_.host.clock.WallNow())
                                     : schedule_.retry_delay;
         timer_.Set(parts_.host.clock.Now() + delay);
@@ -154,6 +181,7 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested)
       co_await parts_.write_backup(scope_, round ? round->image : parts_.metadata.image());
   if (!written) co_return std::unexpected(written.error());
   status().backed_up_at = written->name.taken_at;
+  Respond(written);
   retention_.NoteBackups(RegisteredBackups(parts_.metadata.image()));
   if (round && !std::exchange(is_sweeping_, true)) {
     sweep_scope_ = std::make_unique<TaskScope>(parts_.host);
@@ -210,15 +238,26 @@ void Maintenance::Reconsider() {
   } else {
     standby_ = std::make_unique<StandbyBackups>(parts_);
   }
+  if (!is_responsible && rounds_) rounds_->Resign();
   if (!is_responsible) return rounds_.reset();
   if (!rounds_) rounds_ = std::make_unique<Rounds>(parts_);
   rounds_->FollowSettings();
   rounds_->BackUpAfterRepairs();
 }
 
-Result<void> Maintenance::StartScrub(std::optional<TopicId> topic) {
+Result<void> Maintenance::CheckResponsible() const {
   if (!parts_.claim.is_owned()) return std::unexpected(parts_.claim.WhyNotOwned());
   if (!rounds_) return Fail(Error::Kind::kUnavailable, "another node maintains the bucket");
+  return {};
+}
+
+void Maintenance::BackUpNow(BackupCallback done) {
+  CHECK(rounds_ != nullptr);
+  rounds_->BackUpNow(std::move(done));
+}
+
+Result<void> Maintenance::StartScrub(std::optional<TopicId> topic) {
+  RETURN_IF_ERROR(CheckResponsible());
   rounds_->scrubber().StartOnDemand(topic);
   return {};
 }

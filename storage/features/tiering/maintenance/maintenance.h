@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 
+#include "common/base/callback.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "common/metadata/image.h"
@@ -22,6 +23,7 @@ namespace weir::tier {
 class StandbyBackups;
 
 using BackupWriter = std::function<host::Task<Result<WrittenBackup>>(TaskScope&, metadata::Image)>;
+using BackupCallback = Callback<void(Result<WrittenBackup>)>;
 
 class Maintenance {
  public:
@@ -44,6 +46,12 @@ class Maintenance {
   // Replaces a running scrub with one of `topic`, or of all topics. Fails if this node does not
   // maintain the bucket.
   Result<void> StartScrub(std::optional<TopicId> topic);
+
+  // kUnavailable if another node maintains the bucket.
+  Result<void> CheckResponsible() const;
+  // Takes a backup that begins after the call, and does not postpone the scheduled one.
+  // CheckResponsible has just succeeded.
+  void BackUpNow(BackupCallback done);
 
  private:
   class Rounds;

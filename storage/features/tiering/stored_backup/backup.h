@@ -114,10 +114,12 @@ struct SchemaPages {
   bool operator==(const SchemaPages&) const = default;
 };
 
-// What the sweep must know of the backup that it follows.
+// What the sweep, and an operator who has asked for it, must know of a new backup.
 struct WrittenBackup {
   BackupName name;
   SchemaPages schemas = {};
+  // The topics of which a restore lacks records.
+  std::vector<std::string> incomplete_topics = {};
 };
 
 struct RoutePosition {
