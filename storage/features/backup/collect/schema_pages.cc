@@ -89,7 +89,12 @@ host::Task<Result<SchemaPages>> SchemaPageWriter::Write(TaskScope& scope, Schema
   }
   written_.reset();
   const auto pages = co_await UploadPages(scope, *source, std::move(folder));
-  if (pages) written_ = {source->revision, *pages, now + (loss_window * kLossWindowsOfReuse)};
+  if (!pages) co_return pages;
+  const Backup only_schemas{.schemas = *pages};
+  const auto rehearsed = co_await RestoreSchemas(scope, archive, only_schemas, /*restore_count=*/1,
+                                                 /*is_dry_run=*/true);
+  if (!rehearsed) co_return Fail(Error::Kind::kInvalid, rehearsed.error().message);
+  written_ = {source->revision, *pages, now + (loss_window * kLossWindowsOfReuse)};
   co_return pages;
 }
 

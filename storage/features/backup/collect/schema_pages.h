@@ -21,7 +21,8 @@ class SchemaPageWriter {
   // For each backup that the node registers. `history` has it.
   void NoteRegistration(const metadata::BackupHistory& history, int64_t token);
 
-  // The pages have all that was registered before the call. New ones go into `folder`.
+  // The pages have all that was registered before the call. New ones go into `folder`, and must
+  // pass the dry run of a restore.
   host::Task<Result<SchemaPages>> Write(TaskScope& scope, storage::SchemaArchive& archive,
                                         std::string folder, Duration loss_window);
 

@@ -23,6 +23,7 @@
 #include "storage/features/backup/collect/group_backup_service.h"
 #include "storage/features/backup/collect/leader_calls.h"
 #include "storage/features/backup/collect/restore_point.h"
+#include "storage/features/backup/restore/rehearsal.h"
 #include "storage/features/tiering/stored_backup/backup_objects.h"
 #include "storage/partition/proto_ids.h"
 
@@ -278,9 +279,20 @@ host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources so
   LOG_IF(WARNING, is_partial) << "the backup " << TextOf(name)
                               << " does without the partitions that are unavailable";
   SchemaPages schemas = backup.schemas;
-  const auto stored = co_await StoreBackup(scope.host(), origin, name, std::move(backup));
+  auto encode = [whole = std::move(backup)]() mutable {
+    // Its memory is freed before the decoded copy takes as much.
+    return Bytes::FromString(EncodeBackup(std::exchange(whole, {})));
+  };
+  const Bytes content = co_await host::Computed(scope.host().work, std::move(encode));
+  // Restores, sweeps and the schedule rely on whatever is in the bucket, so this comes first.
+  auto rehearse = [content] { return RehearseRestore(content.view()); };
+  auto incomplete = co_await host::Computed(scope.host().work, std::move(rehearse));
+  if (!incomplete) {
+    co_return std::unexpected(incomplete.error().While("trying to restore the new backup"));
+  }
+  const auto stored = co_await StoreBackup(scope.host(), origin, name, content);
   if (!stored) co_return std::unexpected(stored.error());
-  co_return WrittenBackup{*stored, std::move(schemas)};
+  co_return WrittenBackup{*stored, std::move(schemas), *std::move(incomplete)};
 }
 
 }  // namespace weir::tier

@@ -9,6 +9,7 @@
 #include "common/metadata/apply.h"
 #include "common/metadata/records.h"
 #include "common/metadata/remote_log_records.h"
+#include "storage/features/backup/restore/rehearsal.h"
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/tiering/core/envelope.h"
@@ -56,6 +57,7 @@ void Feed(std::string_view bytes) {
   CHECK(again->schemas == backup->schemas);
   tier::MetadataBatches(*backup, {});
   tier::PreviewRestore(*backup, {}, true);
+  std::ignore = tier::RehearseRestore(tier::EncodeBackup(*backup));
 }
 
 }  // namespace

@@ -15,6 +15,7 @@
 #include "common/metadata/topic_config.h"
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restored_mirrors.h"
+#include "storage/features/backup/restore/rewind.h"
 #include "storage/features/tiering/core/root.h"
 
 namespace weir::tier {
@@ -160,13 +161,22 @@ std::string DescribeExpiry(const Backup& backup, const TopicId& topic, WallTime 
                 has_current ? "the oldest" : "all", " of its records right after the restore.");
 }
 
-}  // namespace
-
 void AddExpiryWarnings(const Backup& backup, WallTime now, RestoreClusterResponse& out) {
   for (const auto& [name, id] : backup.image.topic_ids) {
     const std::string expiry = DescribeExpiry(backup, id, now);
     if (!expiry.empty()) out.add_warnings(expiry);
   }
+}
+
+}  // namespace
+
+Answer<RestoreClusterResponse> PrepareRestore(const admin::v1::RestoreClusterRequest& request,
+                                              const RestoreTarget& target, Backup& backup) {
+  RETURN_IF_ERROR(FitIntoCluster(backup, target.image, target.audit_topic));
+  RestoreClusterResponse out = PreviewRestore(backup, target.image, target.enforces_acls);
+  RETURN_IF_ERROR(Rewind(request, backup, out));
+  AddExpiryWarnings(backup, target.now, out);
+  return out;
 }
 
 void AddExpiryWarning(const Backup& backup, const TopicId& topic, WallTime now,

@@ -25,7 +25,6 @@
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/backup/restore/restored_mirrors.h"
-#include "storage/features/backup/restore/rewind.h"
 #include "storage/features/backup/restore/tail_adoption.h"
 #include "storage/features/tiering/claim/ownership.h"
 #include "storage/features/tiering/stored_backup/backup_objects.h"
@@ -258,7 +257,9 @@ host::Task<Result<Restorer::NamedBackup>> Restorer::TakeOverBucket(BucketClaim c
     // The copy is newer than any backup that the old cluster may still write, so a repeated restore
     // uses the same one.
     const BackupName copy{.restore_count = claim.restore_count, .taken_at = backup->name.taken_at};
-    const auto stored = co_await StoreBackup(scope_.host(), claim.origin, copy, backup->content);
+    auto encode = [whole = backup->content] { return Bytes::FromString(EncodeBackup(whole)); };
+    const Bytes content = co_await host::Computed(scope_.host().work, std::move(encode));
+    const auto stored = co_await StoreBackup(scope_.host(), claim.origin, copy, content);
     if (!stored) co_return std::unexpected(stored.error());
   }
   co_return backup;
@@ -313,15 +314,14 @@ host::Task<Answer<void>> Restorer::ImportOffsets(node::v1::GroupOffsets group) {
 }
 
 Answer<Restorer::Response> Restorer::Prepare(const Request& request, NamedBackup& backup) const {
-  const Answer<void> fit =
-      FitIntoCluster(backup.content, image(), with_.core->node->security().audit_topic);
-  if (!fit) return std::unexpected(fit.error());
-  Response response = PreviewRestore(backup.content, image(), with_.core->access->is_enforcing());
-  const Answer<void> rewound = Rewind(request, backup.content, response);
-  if (!rewound) return std::unexpected(rewound.error());
-  AddExpiryWarnings(backup.content, with_.host.clock.WallNow(), response);
-  response.set_backup(TextOf(backup.name));
-  response.set_location(with_.host.objects->location());
+  const RestoreTarget target{.image = image(),
+                             .now = with_.host.clock.WallNow(),
+                             .audit_topic = with_.core->node->security().audit_topic,
+                             .enforces_acls = with_.core->access->is_enforcing()};
+  Answer<Response> response = PrepareRestore(request, target, backup.content);
+  if (!response) return response;
+  response->set_backup(TextOf(backup.name));
+  response->set_location(with_.host.objects->location());
   return response;
 }
 

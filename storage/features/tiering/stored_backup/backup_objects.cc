@@ -51,10 +51,8 @@ host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupN
 }
 
 host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, BackupName name,
-                                           Backup backup) {
+                                           Bytes content) {
   if (!name.is_registered()) name.nonce = static_cast<uint32_t>(host.random.Next());
-  auto encode = [whole = std::move(backup)] { return Bytes::FromString(EncodeBackup(whole)); };
-  const Bytes content = co_await host::Computed(host.work, std::move(encode));
   const std::string key = BackupKey(origin, name);
   Pieces pieces{content};
   const auto stored = co_await PutObject(*host.objects, key, std::move(pieces));

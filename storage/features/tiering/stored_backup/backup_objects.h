@@ -21,10 +21,10 @@ host::Task<Result<std::vector<std::string>>> ListTailsBefore(host::ObjectStore& 
 
 host::Task<Result<Backup>> LoadBackup(host::Host host, ClusterId origin, BackupName name);
 
-// Under `name`, which gets a new nonce unless it is registered. Reads it back, and returns the
-// name.
+// Stores an encoded backup under `name`, which gets a new nonce unless it is registered. Reads it
+// back, and returns the name.
 host::Task<Result<BackupName>> StoreBackup(host::Host host, ClusterId origin, BackupName name,
-                                           Backup backup);
+                                           Bytes content);
 
 // Holds the whole object in memory.
 host::Task<Result<void>> CopyObject(host::ObjectStore& store, std::string from, std::string to);
