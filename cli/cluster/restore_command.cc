@@ -10,6 +10,7 @@
 #include "cli/cluster/commands.h"
 #include "cli/cluster/founding_call.h"
 #include "cli/tiering/backup_options.h"
+#include "cli/tiering/restored_readers.h"
 #include "cli/words/moment.h"
 #include "cli/words/quantity.h"
 #include "common/host/sleep.h"
@@ -65,6 +66,7 @@ Json RestoreAsJson(const RestoreReport& report, const std::string& status) {
   out["damaged_partitions"] = report.damaged_partition_count();
   out["has_restore_point"] = report.has_restore_point();
   out["rewinds"] = RewindListing(report).ToJson();
+  out["readers"] = ReadersAsJson(report.readers());
   out["topics"] = Json::array();
   for (const RestoreReport::Topic& topic : report.topics()) {
     Json partitions = Json::array();
@@ -138,6 +140,7 @@ void PrintRestore(const Common& common, const RestoreReport& report) {
          "the\n"
          "restored records. Set its offsets with weir group seek before its consumers start.\n";
   PrintRestoreSection(common, "TOPICS THAT COME BACK EMPTY, BECAUSE THEY WERE NOT TIERED", empty);
+  PrintRestoredReaders(common, report.readers());
   PrintRestoreSection(common, "LOWERED REPLICATION FACTORS, BECAUSE THERE ARE TOO FEW NODES",
                       lowered);
   PrintRestoreWarnings(report);

@@ -12,6 +12,7 @@
 #include "cli/command/dry_run.h"
 #include "cli/tiering/backup_options.h"
 #include "cli/tiering/commands.h"
+#include "cli/tiering/restored_readers.h"
 #include "cli/words/moment.h"
 #include "cli/words/quantity.h"
 #include "proto/admin/restore.pb.h"
@@ -66,6 +67,7 @@ void PrintTopicRestore(const Common& common, const TopicReport& report, int64_t 
                     {"damaged_offsets", damaged_count},
                     {"partitions", partitions.ToJson()},
                     {"positions", positions.ToJson()},
+                    {"readers", ReadersAsJson(report.readers())},
                     {"warnings", std::vector(report.warnings().begin(), report.warnings().end())}});
     return PrintObject(common, summary);
   }
@@ -77,8 +79,10 @@ void PrintTopicRestore(const Common& common, const TopicReport& report, int64_t 
     std::cout
         << "\nThe topic has no records in this backup. To use an earlier one, give --before.\n";
   }
+  PrintRestoredReaders(common, report.readers());
   if (positions.size() == 0) return;
-  std::cout << "\nThe restore moves no group. In the backup, they were here:\n\n";
+  std::cout << "\nThe restore moves no group, so auto.offset.reset applies unless you run weir "
+               "group seek.\nIn the backup, they were here:\n\n";
   Print(common, positions);
 }
 

@@ -132,36 +132,6 @@ bool MayInheritProducer(const Backup& backup, const PartitionId& source) {
          !PLANTED_BUG("restore: a route gets a new producer");
 }
 
-// It becomes a new route that starts where the old one had got to.
-metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
-                              const Image& cluster) {
-  metadata::Route route = old;
-  route.owner.user_created_at = OwnerCreatedAt(old.owner, backup.image, cluster);
-  route.start_offsets.clear();
-  route.start_epochs.clear();
-  route.inherited_producers.clear();
-  route.inherited_target_partitions = 0;
-  const metadata::Topic* source = backup.image.TopicNamed(old.source);
-  if (source == nullptr) return route;
-  route.source_id = source->id;
-  const bool inherits = metadata::HasRecoveryLevel(cluster);
-  if (inherits) route.inherited_target_partitions = TargetPartitionCount(backup.image, old);
-  backup.image.ForEachPartition(source->id, [&](const PartitionId& id, const auto&) {
-    const auto index = static_cast<size_t>(id.index.value());
-    const bool has_start = old.source_id == id.topic && index < old.start_offsets.size();
-    RoutePosition position{has_start ? old.start_offsets[index] : Offset(0)};
-    if (const auto saved = backup.route_positions.find({old.name, id.index});
-        saved != backup.route_positions.end()) {
-      position = saved->second;
-    }
-    route.start_offsets.push_back(std::min(position.offset, RestoredEnd(backup, id)));
-    if (!inherits) return;
-    route.inherited_producers.push_back(MayInheritProducer(backup, id) ? position.producer
-                                                                       : kNoProducer);
-  });
-  return route;
-}
-
 bool IsRestored(const Image& image, const PartitionId& id) {
   return image.partitions.Contains(id) &&
          !metadata::IsInternalTopic(image.topics.Find(id.topic)->name);
@@ -262,6 +232,49 @@ Offset RestoredEnd(const Backup& backup, const PartitionId& id) {
   if (log == nullptr) return Offset(0);
   const LogCut cut = backup.CutOf(id);
   return cut.tail.empty() ? log->end : cut.tail.back().end + cut.open_transaction_count;
+}
+
+Offset WithinRestored(const Backup& backup, const PartitionId& id, Offset offset) {
+  const metadata::RemoteLog* log = RestoredLog(backup, id);
+  if (log == nullptr) return Offset(0);
+  return std::min(std::max(offset, log->start), RestoredEnd(backup, id));
+}
+
+int64_t RestoredOffsetCount(const Backup& backup, const TopicId& topic) {
+  int64_t count = 0;
+  backup.image.ForEachPartition(topic, [&](const PartitionId& id, const auto&) {
+    count += RestoredEnd(backup, id) - WithinRestored(backup, id, Offset(0));
+  });
+  return count;
+}
+
+metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
+                              const Image& cluster) {
+  metadata::Route route = old;
+  route.owner.user_created_at = OwnerCreatedAt(old.owner, backup.image, cluster);
+  route.start_offsets.clear();
+  route.start_epochs.clear();
+  route.inherited_producers.clear();
+  route.inherited_target_partitions = 0;
+  const metadata::Topic* source = backup.image.TopicNamed(old.source);
+  if (source == nullptr) return route;
+  route.source_id = source->id;
+  const bool inherits = metadata::HasRecoveryLevel(cluster);
+  if (inherits) route.inherited_target_partitions = TargetPartitionCount(backup.image, old);
+  backup.image.ForEachPartition(source->id, [&](const PartitionId& id, const auto&) {
+    const auto index = static_cast<size_t>(id.index.value());
+    const bool has_start = old.source_id == id.topic && index < old.start_offsets.size();
+    RoutePosition position{has_start ? old.start_offsets[index] : Offset(0)};
+    if (const auto saved = backup.route_positions.find({old.name, id.index});
+        saved != backup.route_positions.end()) {
+      position = saved->second;
+    }
+    route.start_offsets.push_back(std::min(position.offset, RestoredEnd(backup, id)));
+    if (!inherits) return;
+    route.inherited_producers.push_back(MayInheritProducer(backup, id) ? position.producer
+                                                                       : kNoProducer);
+  });
+  return route;
 }
 
 bool MayRepeatCopies(const Backup& backup, const metadata::Route& route, const Image& cluster) {

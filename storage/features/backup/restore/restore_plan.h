@@ -2,6 +2,7 @@
 // What a restore writes into the new cluster, given a backup (docs/operations/restore.md). Pure.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -37,7 +38,13 @@ const metadata::RemoteLog* RestoredLog(const Backup& backup, const PartitionId& 
 bool IsRestoredFromBucket(const Backup& backup, const TopicId& topic);
 // That of its tail and the abort markers that follow it, if it has one.
 Offset RestoredEnd(const Backup& backup, const PartitionId& id);
+// The nearest offset between the start and the end of the restored partition.
+Offset WithinRestored(const Backup& backup, const PartitionId& id, Offset offset);
+int64_t RestoredOffsetCount(const Backup& backup, const TopicId& topic);
 
+// It becomes a new route that starts where the old one had got to.
+metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
+                              const metadata::Image& cluster);
 // Whether it comes back without the producer ids under which its targets know what they have.
 bool MayRepeatCopies(const Backup& backup, const metadata::Route& route,
                      const metadata::Image& cluster);

@@ -15,6 +15,7 @@
 #include "common/metadata/topic_config.h"
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restored_mirrors.h"
+#include "storage/features/backup/restore/restored_readers.h"
 #include "storage/features/backup/restore/rewind.h"
 #include "storage/features/tiering/core/root.h"
 
@@ -174,7 +175,9 @@ Answer<RestoreClusterResponse> PrepareRestore(const admin::v1::RestoreClusterReq
                                               const RestoreTarget& target, Backup& backup) {
   RETURN_IF_ERROR(FitIntoCluster(backup, target.image, target.audit_topic));
   RestoreClusterResponse out = PreviewRestore(backup, target.image, target.enforces_acls);
+  const Backlogs saved = SavedBacklogs(backup);
   RETURN_IF_ERROR(Rewind(request, backup, out));
+  AddReaders(backup, saved, out);
   AddExpiryWarnings(backup, target.now, out);
   return out;
 }

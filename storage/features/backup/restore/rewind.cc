@@ -22,13 +22,6 @@ using admin::v1::RestoreClusterRequest;
 using admin::v1::RestoreClusterResponse;
 using node::v1::GroupOffsets;
 
-// Only records that come back can be read again.
-Offset WithinRestored(const Backup& backup, const PartitionId& id, Offset offset) {
-  const metadata::RemoteLog* log = RestoredLog(backup, id);
-  if (log == nullptr) return Offset(0);
-  return std::min(std::max(offset, log->start), RestoredEnd(backup, id));
-}
-
 bool IsRequested(const RestoreClusterRequest& request, const std::string& group) {
   return request.rewind_all_groups() || std::ranges::count(request.rewind_groups(), group) > 0;
 }

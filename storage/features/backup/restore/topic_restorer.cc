@@ -18,8 +18,10 @@
 #include "storage/broker/catalog.h"
 #include "storage/features/backup/restore/backup_choice.h"
 #include "storage/features/backup/restore/missing_objects.h"
+#include "storage/features/backup/restore/reading_queues.h"
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restore_preview.h"
+#include "storage/features/backup/restore/restored_readers.h"
 #include "storage/features/backup/restore/tail_adoption.h"
 #include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/core/root.h"
@@ -186,10 +188,11 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
   AddExpiryWarning(source->backup, source->topic, with_.host.clock.WallNow(), response);
   response.set_backup(TextOf(source->name));
   response.mutable_topic()->set_topic(request.new_topic());
-  for (const auto& [name, route] : image().routes) {
-    if (route.source != request.new_topic()) continue;
-    response.add_warnings(Concat("Route ", name, " copies all restored records again. To prevent ",
-                                 "that, delete it first, and create it again afterwards."));
+  const ReadingQueues queues = co_await FindReadingQueues(scope_, *with_.core, request.new_topic());
+  AddTopicReaders(source->backup, source->topic, request.new_topic(), image(), queues.names,
+                  response);
+  if (!queues.is_complete) {
+    response.add_warnings("A group coordinator is unavailable, so more queues may read the topic.");
   }
   if (request.validate_only()) {
     const auto missing = co_await FindMissingOffsets(scope_.host(), source->backup, source->topic);
