@@ -151,6 +151,7 @@ void AddTopicRestoreCommand(CLI::App* topic_noun, Invocation& invocation) {
   verb->footer(
       "It copies the topic's records within the bucket, and then creates it with its settings.\n"
       "The default is the newest backup that has the topic. An interrupted copy goes on.\n"
+      "If several topics with records have had the name, it lists them for --backup.\n"
       "Examples:\n"
       "  weir topic restore orders --dry-run\n"
       "  weir topic restore orders\n"

@@ -25,6 +25,7 @@
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/backup/restore/restored_mirrors.h"
+#include "storage/features/backup/restore/saved_topics.h"
 #include "storage/features/backup/restore/tail_adoption.h"
 #include "storage/features/tiering/claim/ownership.h"
 #include "storage/features/tiering/stored_backup/backup_objects.h"
@@ -123,6 +124,8 @@ host::Task<Answer<Restorer::Response>> Restorer::Run(Request request) {
     if (request.validate_only()) {
       const auto checked = co_await CheckObjects(scope_.host(), backup->content, *preview);
       if (!checked) co_return NotAttempted(checked.error().message);
+      const auto recreated = co_await WarningsOfRecreatedTopics(scope_.host(), backup->content);
+      preview->mutable_warnings()->Add(recreated.begin(), recreated.end());
       co_return preview;
     }
   }

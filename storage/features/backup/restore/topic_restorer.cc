@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ranges>
+#include <set>
 #include <vector>
 
 #include "common/base/concat.h"
@@ -22,6 +23,7 @@
 #include "storage/features/backup/restore/restore_plan.h"
 #include "storage/features/backup/restore/restore_preview.h"
 #include "storage/features/backup/restore/restored_readers.h"
+#include "storage/features/backup/restore/saved_topics.h"
 #include "storage/features/backup/restore/tail_adoption.h"
 #include "storage/features/tiering/core/data_object.h"
 #include "storage/features/tiering/core/root.h"
@@ -186,6 +188,9 @@ host::Task<Answer<TopicRestorer::Response>> TopicRestorer::Begin(Request request
   }
   Response response = PreviewTopicRestore(source->backup, source->topic, image());
   AddExpiryWarning(source->backup, source->topic, with_.host.clock.WallNow(), response);
+  for (const SavedTopic& other : source->others) {
+    response.add_warnings(DescribeOtherTopic(request.topic(), other));
+  }
   response.set_backup(TextOf(source->name));
   response.mutable_topic()->set_topic(request.new_topic());
   const ReadingQueues queues = co_await FindReadingQueues(scope_, *with_.core, request.new_topic());
@@ -231,28 +236,31 @@ host::Task<Answer<TopicRestorer::Source>> TopicRestorer::FindSource(Request requ
   if (!names) co_return NotBegun(names.error());
   const auto chosen = ChosenBackups(*names, request.backup());
   if (!chosen) co_return NotBegun(chosen.error());
-  std::string why = "is in no backup";
-  for (const BackupName& name : *chosen) {
-    auto backup = co_await LoadBackup(scope_.host(), origin, name);
-    // It has just expired.
-    if (!backup && backup.error().kind == Error::Kind::kNotFound) continue;
-    if (!backup) co_return NotBegun(backup.error());
-    const TopicId* found = backup->image.topic_ids.Find(request.topic());
-    if (found == nullptr) continue;
-    const TopicId topic = *found;
-    why = "was not tiered in any backup";
-    if (!IsRestoredFromBucket(*backup, topic)) continue;
-    // The copy is an ordinary topic, so no source will end its transactions.
-    backup->image.mirrored_topics.Erase(topic);
-    if (request.has_retention_ms()) {
-      backup->image.configs.Set({metadata::ConfigScope::kTopic, topic.ToString(), "retention.ms"},
-                                Concat(request.retention_ms()));
-    }
-    co_return Source{name, *std::move(backup), topic};
+  std::set<std::string> wanted = {request.topic()};
+  auto found = co_await FindSavedTopics(scope_.host(), origin, *chosen, std::move(wanted));
+  if (!found) co_return NotBegun(found.error());
+  const char* why = found->empty() ? "is in no backup" : "was not tiered in any backup";
+  const std::vector<SavedTopic>& topics = (*found)[request.topic()];
+  if (topics.empty()) {
+    co_return Refuse(ErrorCode::kUnknownTopicOrPartition,
+                     Concat("the topic ", request.topic(), " ", why, " of the ", chosen->size(),
+                            " that were searched; only tiered topics have records in the bucket"));
   }
-  co_return Refuse(ErrorCode::kUnknownTopicOrPartition,
-                   Concat("the topic ", request.topic(), " ", why, " of the ", chosen->size(),
-                          " that were searched; only tiered topics have records in the bucket"));
+  const auto saved = ChooseSavedTopic(request.topic(), topics, request.backup());
+  if (!saved) co_return std::unexpected(saved.error());
+  auto backup = co_await LoadBackup(scope_.host(), origin, saved->backup);
+  if (!backup) co_return NotBegun(backup.error());
+  // The copy is an ordinary topic, so no source will end its transactions.
+  backup->image.mirrored_topics.Erase(saved->id);
+  if (request.has_retention_ms()) {
+    backup->image.configs.Set({metadata::ConfigScope::kTopic, saved->id.ToString(), "retention.ms"},
+                              Concat(request.retention_ms()));
+  }
+  Source source{saved->backup, *std::move(backup), saved->id};
+  for (const SavedTopic& other : topics) {
+    if (other.id != saved->id) source.others.push_back(other);
+  }
+  co_return source;
 }
 
 // It goes on with an interrupted copy of the same records, and gives up any other of that name.

@@ -7,10 +7,12 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "common/base/error_code.h"
 #include "common/host/task.h"
 #include "proto/admin/restore.pb.h"
+#include "storage/features/backup/restore/backup_choice.h"
 #include "storage/features/backup/restore/controller_calls.h"
 #include "storage/features/backup/restore/restore_service.h"
 #include "storage/features/backup/restore/topic_copy.h"
@@ -34,6 +36,8 @@ class TopicRestorer {
     BackupName name;
     Backup backup;
     TopicId topic;
+    // They had the same name.
+    std::vector<SavedTopic> others = {};
   };
 
   struct Job {
