@@ -2,7 +2,6 @@
 #include "common/metadata/cluster_config_table.h"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <limits>
 #include <vector>
@@ -335,13 +334,12 @@ std::string_view TopicConfigOfBrokers(std::string_view name) {
 
 std::string ValueOfBrokers(std::string_view name, const std::string& value) {
   const BrokerName* broker = FindBrokerName(name);
-  int64_t number = 0;
-  const char* end = value.data() + value.size();
-  const bool is_number = std::from_chars(value.data(), end, number).ptr == end;
-  // -1 is without limit in every unit. What is no number, or too large, is refused as it is.
-  if (broker == nullptr || broker->unit == 1 || !is_number || number < 0) return value;
-  if (number > kMaxLong / broker->unit) return value + " times " + std::to_string(broker->unit);
-  return std::to_string(number * broker->unit);
+  // Validation parses with the same function, so it refuses whatever is not converted here.
+  const auto number = ParseNumber(value);
+  // -1 is without limit in every unit.
+  if (broker == nullptr || broker->unit == 1 || !number || *number < 0) return value;
+  if (*number > kMaxLong / broker->unit) return value + " times " + std::to_string(broker->unit);
+  return std::to_string(*number * broker->unit);
 }
 
 std::string_view NameAmongBrokers(std::string_view key) {

@@ -513,6 +513,19 @@ TEST(TopicConfig, KnowsWhatKafkasBrokersCallTheDefaults) {
   EXPECT_EQ(ValueOfBrokers("log.retention.ms", "7"), "7");
 }
 
+TEST(TopicConfig, ConvertsEveryValueOfAnAliasThatItAccepts) {
+  for (const BrokerName& alias : BrokerNames()) {
+    if (alias.unit == 1) continue;
+    for (const char* text : {"168", "168 ", " 168", "168\r\n", "\t0168"}) {
+      EXPECT_EQ(ValueOfBrokers(alias.name, text), std::to_string(168 * alias.unit)) << text;
+    }
+    for (const char* text : {"", " ", "1.5", "1 68", "99999999999999999999", "999999999999999 "}) {
+      const std::string value = ValueOfBrokers(alias.name, text);
+      EXPECT_FALSE(ValidateTopicConfig(alias.key, value, ConfigScope::kCluster)) << text;
+    }
+  }
+}
+
 TEST(TopicName, IsKafkas) {
   for (const char* good : {"a", "A.b_c-9", "..."}) EXPECT_TRUE(ValidateTopicName(good)) << good;
   for (const char* bad : {"", ".", "..", "a b", "a/b", "ä"}) {

@@ -110,9 +110,10 @@ Result<KafkaEnvironment> ReadKafkaEnvironment(Variables variables) {
   if (!directories.empty()) read.log_directory = directories.front();
   // By name, _MS comes after _MINUTES and _HOURS, and so overrides them as it does in Kafka.
   Variables origins;
-  for (const auto& [variable, text] : variables) {
+  for (const auto& [variable, written] : variables) {
     if (variable == "CLUSTER_ID") read.ignored.push_back(variable);
     if (!variable.starts_with(kKafkaPrefix)) continue;
+    const std::string text(metadata::Trimmed(written));
     const std::string name = SettingNameOf(variable);
     const std::string alias_of(metadata::TopicConfigOfBrokers(name));
     const std::string& key = alias_of.empty() ? name : alias_of;

@@ -31,6 +31,12 @@ TEST(KafkaEnvironment, OpensNoSecureListenerAsPlaintext) {
       {{"KAFKA_LISTENERS", "OUT://:9092"}, {"KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "OUT:SSL"}}));
 }
 
+TEST(KafkaEnvironment, IgnoresTheBlanksThatAnEnvFileKeeps) {
+  const auto read = ReadKafkaEnvironment(
+      {{"KAFKA_LOG_RETENTION_HOURS", "168 "}, {"KAFKA_LOG_RETENTION_MS", "\r"}});
+  EXPECT_THAT(read.value().settings, ElementsAre(Pair("retention.ms", "604800000")));
+}
+
 TEST(KafkaEnvironment, AppliesOrNamesEachVariable) {
   const auto read = ReadKafkaEnvironment({{"KAFKA_LOG_RETENTION_HOURS", "1"},
                                           {"KAFKA_LOG_RETENTION_MINUTES", "2"},
