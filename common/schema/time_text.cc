@@ -4,6 +4,8 @@
 #include <chrono>
 #include <cstdlib>
 
+#include "common/text/rfc3339.h"
+
 namespace weir::schema {
 namespace {
 
@@ -57,29 +59,6 @@ class TimeScanner {
     return static_cast<int32_t>(nanos);
   }
 
-  int64_t DateSeconds() {
-    const std::chrono::year year(static_cast<int>(Number(4, 4, 9999)));
-    Expect("-");
-    const std::chrono::month month(static_cast<unsigned>(Number(2, 2, 12)));
-    Expect("-");
-    const auto date = year / month / static_cast<int>(Number(2, 2, 31));
-    has_failed_ |= !date.ok();
-    return date.ok() ? std::chrono::sys_days(date).time_since_epoch().count() * 86'400 : 0;
-  }
-
-  int64_t HourAndMinuteSeconds() {
-    const int64_t hours = Number(2, 2, 23);
-    Expect(":");
-    return hours * 3600 + Number(2, 2, 59) * 60;
-  }
-
-  int64_t ZoneSeconds() {
-    if (Take("Zz")) return 0;
-    if (Take("-")) return -HourAndMinuteSeconds();
-    Expect("+");
-    return HourAndMinuteSeconds();
-  }
-
   bool is_whole_match() const { return !has_failed_ && rest_.empty(); }
 
  private:
@@ -105,16 +84,11 @@ std::optional<std::string> FormatTimestamp(SecondsAndNanos time) {
 }
 
 std::optional<SecondsAndNanos> ParseTimestamp(std::string_view text) {
-  TimeScanner scanner(text);
-  SecondsAndNanos time{.seconds = scanner.DateSeconds()};
-  scanner.Expect("Tt");
-  time.seconds += scanner.HourAndMinuteSeconds();
-  scanner.Expect(":");
-  time.seconds += scanner.Number(2, 2, 59);
-  time.nanos = scanner.Nanos();
-  time.seconds -= scanner.ZoneSeconds();
-  const bool is_in_range = IsBetween(time.seconds, kTimestampSecondsMin, kTimestampSecondsMax);
-  return scanner.is_whole_match() && is_in_range ? std::optional(time) : std::nullopt;
+  const auto time = ParseRfc3339(text);
+  if (!time || !IsBetween(time->seconds, kTimestampSecondsMin, kTimestampSecondsMax)) {
+    return std::nullopt;
+  }
+  return SecondsAndNanos{time->seconds, time->nanos};
 }
 
 std::optional<std::string> FormatDuration(SecondsAndNanos time) {

@@ -47,6 +47,8 @@ std::optional<int64_t> LogicalTime::Parse(std::string_view text) const {
   const auto time = ParseTimestamp(PrefixOf(form).append(text) + SuffixOf(form));
   const int64_t unit_nanos = kNanosPerSecond / per_second;
   if (!time || time->nanos % unit_nanos != 0) return std::nullopt;
+  // A leap second would be the first second of the next day.
+  if (form == Form::kTimeOfDay && time->seconds >= kDaySeconds) return std::nullopt;
   if (form == Form::kDate) return time->seconds / kDaySeconds;
   const __int128 value = (__int128{time->seconds} * per_second) + (time->nanos / unit_nanos);
   if (value < INT64_MIN || value > INT64_MAX) return std::nullopt;

@@ -169,6 +169,8 @@ TEST(ProtobufPayload, WellKnownTypesHaveTheirOwnForm) {
             "\x0A\x04\x08\x01\x10\x02");
   EXPECT_EQ(RoundTrip(Events(), R"({"detail":{"code":1,"@type":"t/known.Cause"}})"),
             R"({"detail":{"@type":"t/known.Cause","code":1}})");
+  EXPECT_EQ(RoundTrip(Events(), R"({"at":"2024-05-01 15:45:00.25+0200"})"),
+            R"({"at":"2024-05-01T13:45:00.250Z"})");
   EXPECT_THAT(RoundTrip(Events(), R"({"at":"2023-02-29T00:00:00Z"})"), HasSubstr("a time such as"));
   EXPECT_THAT(RoundTrip(Events(), R"({"detail":{"@type":"t/X"}})"), HasSubstr("names no message"));
 }

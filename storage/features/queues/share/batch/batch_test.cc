@@ -96,6 +96,8 @@ TEST(DelayHeader, TakesMillisecondsAndRfc3339) {
   EXPECT_EQ(due(kDeliverAtHeader, "1893456000000"), 1'893'456'000'000);
   EXPECT_EQ(due(kDeliverAtHeader, "2030-01-01T00:00:00Z"), 1'893'456'000'000);
   EXPECT_EQ(due(kDeliverAtHeader, "2030-01-01T02:00:00.0001+02:00"), 1'893'456'000'001);
+  EXPECT_EQ(due(kDeliverAtHeader, "2030-01-01 02:00:00+0200"), 1'893'456'000'000);
+  EXPECT_EQ(due(kDeliverAtHeader, "1893456000"), -1);
   EXPECT_EQ(due(kDeliverAtHeader, "1960-01-01T00:00:00Z"), 0);
   for (const char* bad :
        {"", "-5", "+5", " 5", "5s", "1.5", "2030-01-01", "2030-02-30T00:00:00Z"}) {

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// Points in time as text. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace weir {
+
+struct UnixTime {
+  int64_t seconds = 0;
+  // From 0 to 999,999,999, also before 1970.
+  int32_t nanos = 0;
+};
+
+// Reads all of RFC 3339, and the variants that common tools print: no seconds, a decimal comma,
+// a space before the zone, and an offset such as +0200 or +02. The zone is required.
+std::optional<UnixTime> ParseRfc3339(std::string_view text);
+
+// Whether a number of milliseconds since 1970 was probably meant as seconds. As milliseconds it is
+// a time before March 1973, and as seconds a time after it.
+constexpr bool LooksLikeUnixSeconds(int64_t number) {
+  return number >= 100'000'000 && number < 100'000'000'000;
+}
+
+}  // namespace weir
