@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <cstdint>
 #include <vector>
 
 #include "cli/command/kafka_names.h"
 #include "cli/words/joined.h"
+#include "cli/words/quantity.h"
 #include "common/flags/paths.h"
 #include "common/text/nearest.h"
 
@@ -33,6 +35,21 @@ std::string MakeDecimal(std::string& text, int64_t least) {
   }
   text = std::to_string(number);
   return "";
+}
+
+// Returns the mistake, or nothing. Text without a unit is left as it is.
+std::string MakeSeconds(std::string& text) {
+  const auto span = ParseSpan(text);
+  if (!span) return "";
+  const auto seconds = std::chrono::round<std::chrono::seconds>(*span);
+  if (seconds != *span) return "'" + text + "' is not a whole number of seconds";
+  text = std::to_string(seconds.count());
+  return "";
+}
+
+bool CountsSeconds(const CLI::Option& option) {
+  return option.check_lname("wait") || option.check_lname("timeout") ||
+         option.check_lname("interval");
 }
 
 int64_t LeastOf(const std::string& type) {
@@ -113,6 +130,8 @@ void TakeDecimalNumbers(CLI::App& app) {
     if (!type.starts_with("INT") && !type.starts_with("UINT")) continue;
     option->transform(CLI::Validator(
         [least = LeastOf(type)](std::string& text) { return MakeDecimal(text, least); }, ""));
+    // The transform that is added last runs first.
+    if (CountsSeconds(*option)) option->transform(CLI::Validator(MakeSeconds, ""));
   }
   for (CLI::App* each : app.get_subcommands([](CLI::App*) { return true; })) {
     TakeDecimalNumbers(*each);

@@ -10,7 +10,8 @@
 namespace weir::cli {
 
 // From now on each whole number on `app`'s command line, and on those of its subcommands, is a
-// decimal one, also with a zero in front; anything else is refused by name.
+// decimal one, also with a zero in front; anything else is refused by name. --wait, --timeout and
+// --interval count seconds, and also take a duration such as 5m.
 void TakeDecimalNumbers(CLI::App& app);
 
 // From now on options that may create a directory are read as common/flags/paths.h says, because

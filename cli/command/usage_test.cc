@@ -19,6 +19,7 @@ struct Typed {
     read->add_option("--from", from)->check(CLI::NonNegativeNumber);
     read->add_option("--count", count)->check(CLI::PositiveNumber);
     read->add_option("--near", near);
+    read->add_option("--wait", wait_seconds)->check(CLI::Range(0, 3600));
     read->add_option("--word", word);
     TakeDecimalNumbers(app);
     // The parser takes them from the back.
@@ -34,6 +35,7 @@ struct Typed {
   int64_t from = 0;
   int count = 1;
   int near = 0;
+  int wait_seconds = 0;
   std::string word;
   std::string wrong;
 };
@@ -43,6 +45,13 @@ TEST(Usage, TakesNumbersAsPeopleWriteThem) {
   EXPECT_EQ(Typed({"--from", "0"}).from, 0);
   EXPECT_EQ(Typed({"--near", "-08"}).near, -8);
   EXPECT_EQ(Typed({"--word", "010"}).word, "010");
+}
+
+TEST(Usage, TakesADurationWhereItCountsSeconds) {
+  EXPECT_EQ(Typed({"--wait", "90"}).wait_seconds, 90);
+  EXPECT_EQ(Typed({"--wait", "1m30s"}).wait_seconds, 90);
+  EXPECT_EQ(Typed({"--wait", "500ms"}).wrong, "--wait: '500ms' is not a whole number of seconds");
+  EXPECT_NE(Typed({"--wait", "2h"}).wrong, "");
 }
 
 TEST(Usage, SaysWhatIsNoNumber) {

@@ -174,6 +174,8 @@ host::Task<int> Consume(Cluster& cluster, Common common, ConsumeOptions options,
   const auto from = MomentIfGiven(options.from_time, cluster.host.clock.WallNow());
   const auto until = MomentIfGiven(options.until_time, cluster.host.clock.WallNow());
   if (!from || !until) co_return Complain((from ? until : from).error().message, kUsage);
+  if (*from && *until && **from > **until)
+    co_return Complain("--from-time is after --until-time, so no record can match", kUsage);
   client::Outcome<Offsets> starts;
   if (*from || start.last > 0) starts = co_await OffsetsOf(cluster, options, *from, start.last);
   if (!options.group.empty())

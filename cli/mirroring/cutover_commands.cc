@@ -61,8 +61,7 @@ struct Cutover {
 };
 
 Result<Duration> WaitOf(const Common& common, const CutoverOptions& options) {
-  if (options.wait == "0" || options.wait == "0s") return Duration(0);
-  if (!options.wait.empty()) return ParseDuration(options.wait);
+  if (!options.wait.empty()) return ParseWait(options.wait);
   return common.is_timeout_given ? std::chrono::seconds(common.timeout_seconds) : kDefaultWait;
 }
 

@@ -234,8 +234,7 @@ class QueueReceiver {
 int RunReceive(const Common& common, const ReceiveOptions& options) {
   const auto format = RecordFormat::Parse(options.print);
   if (!format) return Complain(format.error().message, kUsage);
-  const auto wait =
-      options.wait == "0" ? Result<Duration>(Duration::zero()) : ParseDuration(options.wait);
+  const auto wait = ParseWait(options.wait);
   if (!wait) return Complain("--wait: " + wait.error().message, kUsage);
   if (*wait > kReceiveWaitMax) {
     return Complain("--wait is at most 20s; to wait longer, use --follow -n 1", kUsage);

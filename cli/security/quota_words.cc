@@ -75,7 +75,7 @@ Result<double> ParseAmount(std::string_view key, std::string_view text) {
   }
   double number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const std::string_view unit(end, text.data() + text.size());
+  const std::string unit = flags::Unquoted({end, text.data() + text.size()});
   if (error == std::errc() && (unit.empty() || unit == UnitOf(key))) return number;
   return Fail(Error::Kind::kInvalid, flags::Printable(text) + " is not a value of " +
                                          std::string(key) + ": write 50 or 50" +

@@ -1,106 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/words/moment.h"
 
-#include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <cmath>
 #include <cstdio>
 #include <optional>
-#include <utility>
+
+#include "cli/words/quantity.h"
+#include "common/flags/values.h"
+#include "common/text/rfc3339.h"
 
 namespace weir::cli {
 namespace {
 
-std::optional<int64_t> TakeNumber(std::string_view& text, size_t digits = 0) {
+std::optional<int64_t> ParseDigits(std::string_view text) {
   int64_t number = 0;
-  const size_t most = digits > 0 ? std::min(digits, text.size()) : text.size();
-  auto [end, error] = std::from_chars(text.data(), text.data() + most, number);
-  const auto taken = static_cast<size_t>(end - text.data());
-  if (error != std::errc() || text.empty() || text.front() == '-') return std::nullopt;
-  if (digits > 0 && taken != digits) return std::nullopt;
-  text.remove_prefix(taken);
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
+  if (error != std::errc() || end != text.end() || text.starts_with('-')) return std::nullopt;
   return number;
 }
 
-bool Take(std::string_view& text, char c) {
-  if (!text.starts_with(c)) return false;
-  text.remove_prefix(1);
-  return true;
+std::optional<WallTime> ParseWithZone(const std::string& text) {
+  return ParseRfc3339(text).transform(
+      [](UnixTime time) { return WallTime{time.seconds * 1000 + time.nanos / 1'000'000}; });
 }
 
-// "90m" in milliseconds.
-std::optional<int64_t> ParseSpan(std::string_view text) {
-  auto number = TakeNumber(text);
-  if (!number) return std::nullopt;
-  constexpr std::pair<std::string_view, int64_t> kUnits[] = {
-      {"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}};
-  for (const auto& [name, ms] : kUnits) {
-    if (text == name && *number <= INT64_MAX / ms) return *number * ms;
-  }
-  return std::nullopt;
+std::optional<WallTime> ParseDate(const std::string& text) {
+  return ParseWithZone(text + "T00:00Z");
 }
 
-// What follows the date, in milliseconds to be added to it.
-std::optional<int64_t> ParseTimeOfDay(std::string_view text) {
-  auto hour = TakeNumber(text, 2);
-  if (!hour || *hour > 23 || !Take(text, ':')) return std::nullopt;
-  auto minute = TakeNumber(text, 2);
-  if (!minute || *minute > 59) return std::nullopt;
-  int64_t ms = (*hour * 60 + *minute) * 60'000;
-  if (Take(text, ':')) {
-    auto second = TakeNumber(text, 2);
-    if (!second || *second > 60) return std::nullopt;
-    ms += *second * 1000;
-  }
-  if (Take(text, '.')) {
-    auto fraction = TakeNumber(text, 3);
-    if (!fraction) return std::nullopt;
-    text.remove_prefix(std::min(text.find_first_not_of("0123456789"), text.size()));
-    ms += *fraction;
-  }
-  if (Take(text, 'Z')) return text.empty() ? std::optional(ms) : std::nullopt;
-  const bool is_east = text.starts_with('+');
-  if (!Take(text, '+') && !Take(text, '-')) return std::nullopt;
-  auto hours = TakeNumber(text, 2);
-  if (!hours || !Take(text, ':')) return std::nullopt;
-  auto minutes = TakeNumber(text, 2);
-  if (!minutes || !text.empty()) return std::nullopt;
-  const int64_t off = (*hours * 60 + *minutes) * 60'000;
-  return is_east ? ms - off : ms + off;
-}
-
-std::optional<int64_t> ParseDate(std::string_view text) {
-  auto year = TakeNumber(text, 4);
-  if (!year || !Take(text, '-')) return std::nullopt;
-  auto month = TakeNumber(text, 2);
-  if (!month || !Take(text, '-')) return std::nullopt;
-  auto day = TakeNumber(text, 2);
-  if (!day) return std::nullopt;
-  const std::chrono::year_month_day date{std::chrono::year(static_cast<int>(*year)),
-                                         std::chrono::month(static_cast<unsigned>(*month)),
-                                         std::chrono::day(static_cast<unsigned>(*day))};
-  if (!date.ok()) return std::nullopt;
-  const int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
-  if (text.empty()) return days * 86'400'000;
-  if (!Take(text, 'T')) return std::nullopt;
-  auto time = ParseTimeOfDay(text);
-  return time ? std::optional(days * 86'400'000 + *time) : std::nullopt;
+// Kafka's tools read their own form, 2026-05-01T13:45:00.000, as UTC. Any other time without a zone
+// may be local.
+Result<WallTime> AsUtc(const std::string& text, WallTime time) {
+  if (text.size() == 23 && text[10] == 'T' && text[19] == '.') return time;
+  return Fail(
+      Error::Kind::kInvalid,
+      flags::Printable(text) + " has no time zone: add Z for UTC, or an offset such as +02:00");
 }
 
 // "@1714571100", as `date -d` takes it.
 std::optional<int64_t> ParseSeconds(std::string_view text) {
-  auto number = TakeNumber(text);
+  const auto number = ParseDigits(text);
   // A larger number was meant as milliseconds.
   constexpr int64_t kSecondsIn5138 = 100'000'000'000;
-  if (!number || !text.empty() || *number >= kSecondsIn5138) return std::nullopt;
+  if (!number || *number >= kSecondsIn5138) return std::nullopt;
   return *number * 1000;
 }
 
 // `date +%s` gives seconds, `date +%s%N` nanoseconds. As milliseconds they would be of the first
 // years after 1970, or of none that anybody means: who wants those writes a date.
 Result<WallTime> Milliseconds(int64_t number) {
-  constexpr int64_t kSecondsIn1973 = 100'000'000;
-  constexpr int64_t kMillisecondsIn1973 = 100'000'000'000;
   constexpr int64_t kMillisecondsIn5138 = 100'000'000'000'000;
   const std::string text = std::to_string(number);
   if (text.size() == 8 && text.starts_with("20")) {
@@ -108,7 +58,7 @@ Result<WallTime> Milliseconds(int64_t number) {
     if (ParseDate(date))
       return Fail(Error::Kind::kInvalid, "'" + text + "' looks like a date: write " + date);
   }
-  if (number >= kSecondsIn1973 && number < kMillisecondsIn1973) {
+  if (LooksLikeUnixSeconds(number)) {
     return Fail(Error::Kind::kInvalid, "'" + text + "' looks like seconds since 1970: write @" +
                                            text + " for those, or " + text +
                                            "000; without @ it is milliseconds");
@@ -124,20 +74,22 @@ Result<WallTime> Milliseconds(int64_t number) {
 
 }  // namespace
 
-Result<WallTime> ParseMoment(std::string_view text, WallTime now) {
-  std::string_view rest = text;
-  if (Take(rest, '-')) {
-    if (auto span = ParseSpan(rest)) return WallTime{now.ms - *span};
-  } else if (Take(rest, '@')) {
-    if (auto ms = ParseSeconds(rest)) return WallTime{*ms};
-  } else if (auto number = TakeNumber(rest); number && rest.empty()) {
-    return Milliseconds(*number);
-  } else if (auto date = ParseDate(text)) {
-    return WallTime{*date};
+Result<WallTime> ParseMoment(std::string_view written, WallTime now) {
+  const std::string text = flags::Unquoted(written);
+  if (text.starts_with('-')) {
+    if (const auto age = ParseSpan(text.substr(1))) {
+      return WallTime{now.ms - std::llround(age->count())};
+    }
+  } else if (text.starts_with('@')) {
+    if (const auto ms = ParseSeconds(text.substr(1))) return WallTime{*ms};
   }
+  if (const auto number = ParseDigits(text)) return Milliseconds(*number);
+  if (const auto time = ParseWithZone(text)) return *time;
+  if (const auto date = ParseDate(text)) return *date;
+  if (const auto time = ParseWithZone(text + "Z")) return AsUtc(text, *time);
   return Fail(Error::Kind::kInvalid,
-              "'" + std::string(text) +
-                  "' is no point in time; write 2026-05-01T13:45:00Z, 2026-05-01, -90m, or "
+              flags::Printable(text) +
+                  " is no point in time; write 2026-05-01T13:45:00Z, 2026-05-01, -90m, or "
                   "milliseconds since 1970 (@ and seconds)");
 }
 

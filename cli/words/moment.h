@@ -10,10 +10,10 @@
 
 namespace weir::cli {
 
-// "2026-05-01T13:45:00Z", "2026-05-01T13:45:00.250+02:00", "2026-05-01" (UTC), "-90m" (so long
-// before `now`; ms, s, m, h, d), "@1777643100" (seconds since 1970), or milliseconds since 1970.
-// Refused: a bare number that is most likely seconds, or parts of a millisecond.
-Result<WallTime> ParseMoment(std::string_view text, WallTime now);
+// What ParseRfc3339 reads, "2026-05-01" and Kafka's "2026-05-01T13:45:00.000" (both UTC), "-90m"
+// (so long before `now`), "@1777643100" (seconds since 1970), or milliseconds since 1970.
+// Refused: another time without a zone, and a bare number that is most likely in another unit.
+Result<WallTime> ParseMoment(std::string_view written, WallTime now);
 
 // "2026-05-01T13:45:00.250Z".
 std::string FormatMoment(WallTime time);

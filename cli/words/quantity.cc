@@ -1,39 +1,109 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/words/quantity.h"
 
+#include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <cmath>
 #include <cstdio>
+#include <span>
+#include <utility>
 
 #include "common/flags/addresses.h"
 #include "common/flags/values.h"
 
 namespace weir::cli {
+namespace {
 
-Result<int64_t> ParseBytes(std::string_view text) {
-  double number = 0;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  auto invalid = [&] {
-    return Fail(Error::Kind::kInvalid,
-                "'" + std::string(text) + "' is no amount of bytes: write 500KB, 3MB or 64KiB");
-  };
-  if (error != std::errc{} || !(number >= 0) || number > 1e15) return invalid();
-  std::string_view unit = text.substr(static_cast<size_t>(end - text.data()));
+using UnitFactor = std::pair<std::string_view, double>;
+
+constexpr auto kMillisecondsPerUnit = std::to_array<UnitFactor>({{"ms", 1},
+                                                                 {"millisecond", 1},
+                                                                 {"s", 1e3},
+                                                                 {"sec", 1e3},
+                                                                 {"second", 1e3},
+                                                                 {"m", 6e4},
+                                                                 {"min", 6e4},
+                                                                 {"minute", 6e4},
+                                                                 {"h", 3.6e6},
+                                                                 {"hour", 3.6e6},
+                                                                 {"d", 8.64e7},
+                                                                 {"day", 8.64e7},
+                                                                 {"w", 6.048e8},
+                                                                 {"week", 6.048e8}});
+constexpr auto kBytesPerPrefix = std::to_array<UnitFactor>({{"", 1},
+                                                            {"k", 1e3},
+                                                            {"m", 1e6},
+                                                            {"g", 1e9},
+                                                            {"t", 1e12},
+                                                            {"ki", 0x1p10},
+                                                            {"mi", 0x1p20},
+                                                            {"gi", 0x1p30},
+                                                            {"ti", 0x1p40}});
+
+std::optional<double> FactorOf(std::span<const UnitFactor> units, std::string_view word) {
+  const auto unit = std::ranges::find(units, word, &UnitFactor::first);
+  return unit == units.end() ? std::nullopt : std::optional(unit->second);
+}
+
+// Removes the spaces after it too. Nothing for a sign, "inf" or "nan".
+std::optional<double> TakeAmount(std::string_view& text) {
+  double amount = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), amount);
+  if (error != std::errc() || text.starts_with('-') || !std::isfinite(amount)) return std::nullopt;
+  text = {end, text.end()};
+  while (text.starts_with(' ')) text.remove_prefix(1);
+  return amount;
+}
+
+std::optional<double> TakeTimeUnit(std::string_view& text) {
+  std::string_view word = text.substr(0, text.find_first_of(" 0123456789"));
+  text.remove_prefix(word.size());
+  while (text.starts_with(' ')) text.remove_prefix(1);
+  if (word.size() > 3 && word.ends_with('s')) word.remove_suffix(1);
+  return FactorOf(kMillisecondsPerUnit, word);
+}
+
+// "MB/s", "mb" and "M" are all "m".
+std::string PrefixOfByteUnit(std::string_view unit) {
   if (unit.ends_with("/s")) unit.remove_suffix(2);
-  if (unit.ends_with("B") || unit.ends_with("b")) unit.remove_suffix(1);
-  double factor = 0;
-  if (unit.empty()) factor = 1;
-  if (unit == "k" || unit == "K") factor = 1e3;
-  if (unit == "M" || unit == "m") factor = 1e6;
-  if (unit == "G" || unit == "g") factor = 1e9;
-  if (unit == "T" || unit == "t") factor = 1e12;
-  if (unit == "Ki") factor = 1 << 10;
-  if (unit == "Mi") factor = 1 << 20;
-  if (unit == "Gi") factor = 1 << 30;
-  if (unit == "Ti") factor = int64_t{1} << 40;
-  if (factor == 0 || number * factor > 9e18) return invalid();
-  return static_cast<int64_t>(std::llround(number * factor));
+  if (unit.ends_with('B') || unit.ends_with('b')) unit.remove_suffix(1);
+  std::string prefix(unit);
+  for (char& c : prefix) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return prefix;
+}
+
+// The duration of an option, where a bare number is seconds.
+std::optional<Span> ParseOptionSpan(std::string_view written) {
+  const std::string text = flags::Unquoted(written);
+  const bool is_bare = text.find_first_not_of("0123456789.") == std::string::npos;
+  return ParseSpan(is_bare ? text + "s" : text);
+}
+
+}  // namespace
+
+Result<int64_t> ParseBytes(std::string_view written) {
+  const std::string text = flags::Unquoted(written);
+  const auto invalid = [&](const char* why) {
+    return Fail(Error::Kind::kInvalid, flags::Printable(text) + why);
+  };
+  std::string_view unit = text;
+  const auto amount = TakeAmount(unit);
+  const auto factor = FactorOf(kBytesPerPrefix, PrefixOfByteUnit(unit));
+  if (!amount || !factor || *amount > 1e15 || *amount * *factor > 9e18) {
+    return invalid(" is no amount of bytes: write 500KB, 3MB or 64KiB");
+  }
+  if (unit.contains('b') && std::isupper(static_cast<unsigned char>(unit.front())) != 0) {
+    return invalid(" could be bits or bytes: write bytes with a capital B, as in 100MB");
+  }
+  const int64_t bytes = std::llround(*amount * *factor);
+  // Zero often means no limit, and 1.000 is a thousand in many countries.
+  const bool is_fraction = *amount != std::floor(*amount) || text.ends_with(".000");
+  if (is_fraction && (bytes == 0 || *factor == 1)) {
+    return invalid(" is no whole number of bytes: write 1000 or 1.5KB");
+  }
+  return bytes;
 }
 
 std::string FormatBytes(int64_t bytes) {
@@ -49,19 +119,33 @@ std::string FormatBytes(int64_t bytes) {
   return text;
 }
 
+std::optional<Span> ParseSpan(std::string_view text) {
+  // A double is exact below this.
+  constexpr Span kSpanMax(0x1p53);
+  Span sum(0);
+  double previous_unit = kSpanMax.count();
+  do {
+    const auto amount = TakeAmount(text);
+    const auto unit = TakeTimeUnit(text);
+    if (!amount || !unit || *unit >= previous_unit) return std::nullopt;
+    sum += Span(*amount * *unit);
+    previous_unit = *unit;
+  } while (!text.empty());
+  return sum < kSpanMax ? std::optional(sum) : std::nullopt;
+}
+
 Result<Duration> ParseDuration(std::string_view text) {
-  constexpr std::array<std::pair<std::string_view, double>, 6> kUnits = {
-      {{"ms", 1e-3}, {"", 1}, {"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86400}}};
-  double number = 0;
-  const char* end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-  for (const auto& [unit, factor] : kUnits) {
-    const double seconds = number * factor;
-    const bool fits = seconds >= 1e-3 && seconds <= 30 * 86400;
-    if (fits && text.substr(static_cast<size_t>(end - text.data())) == unit)
-      return Duration(std::llround(seconds * 1e9));
+  const auto span = ParseOptionSpan(text);
+  if (span && *span >= Span(1) && *span <= std::chrono::days(30)) {
+    return std::chrono::round<Duration>(*span);
   }
   return Fail(Error::Kind::kInvalid,
-              "'" + std::string(text) + "' is no duration from 1ms to 30d: write 500ms, 30s or 5m");
+              flags::Printable(text) + " is no duration from 1ms to 30d: write 500ms, 30s or 5m");
+}
+
+Result<Duration> ParseWait(std::string_view text) {
+  if (ParseOptionSpan(text) == Span(0)) return Duration::zero();
+  return ParseDuration(text);
 }
 
 std::string FormatDuration(Duration duration) {

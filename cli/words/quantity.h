@@ -2,7 +2,9 @@
 // Amounts as people write them.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,13 +15,22 @@
 namespace weir::cli {
 
 // "3MB", "64KiB", "1.5MB/s", "1000": bytes; k, M and G count thousands, Ki, Mi and Gi 1024s.
-Result<int64_t> ParseBytes(std::string_view text);
+// "100Mb" is refused, because it may mean bits.
+Result<int64_t> ParseBytes(std::string_view written);
 
 // 1234567 as "1.2 MB".
 std::string FormatBytes(int64_t bytes);
 
-// "500ms", "30s", "1.5m", "2h"; a bare number is seconds. From a millisecond to 30 days.
+// Unlike a Duration, it may be centuries long.
+using Span = std::chrono::duration<double, std::milli>;
+
+// "500ms", "1.5m", "1h30m", "2 weeks". Every number needs a unit, and larger units come first.
+std::optional<Span> ParseSpan(std::string_view text);
+
+// The same for an option, where a bare number is seconds. From a millisecond to 30 days.
 Result<Duration> ParseDuration(std::string_view text);
+// It may also be zero.
+Result<Duration> ParseWait(std::string_view text);
 
 // In three digits: "850 us", "1.25 ms", "12 s".
 std::string FormatDuration(Duration duration);

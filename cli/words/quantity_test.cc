@@ -10,8 +10,21 @@ TEST(Quantity, ReadsAndWritesDurations) {
   EXPECT_EQ(FormatDuration(*ParseDuration("1.254ms")), "1.25 ms");
   EXPECT_EQ(FormatDuration(*ParseDuration("0.9999")), "1 s");
   EXPECT_EQ(FormatDuration(*ParseDuration("2h")), "7200 s");
-  for (const char* text : {"", "s", "0", "-1s", "nan", "1e99", "5 parsecs"})
+  for (const char* text : {"", "s", "0", "-1s", "nan", "1e99", "5 parsecs", "1 5s", "1m30", "30s1m",
+                           "1m1m", "1M", "infs", "31d"})
     EXPECT_FALSE(ParseDuration(text)) << text;
+}
+
+TEST(Quantity, ReadsEveryDurationInOneWay) {
+  for (const char* text : {"90", "90s", "90 seconds", "1.5min", "1m30s", "1m 30s", " 90s\r"})
+    EXPECT_EQ(ParseDuration(text).value_or(Duration()), std::chrono::seconds(90)) << text;
+  for (const char* text : {"0", "0s", "0ms"}) EXPECT_EQ(ParseWait(text).value(), Duration::zero());
+  EXPECT_FALSE(ParseWait(""));
+}
+
+TEST(ParseBytes, RefusesWhatIsAmbiguous) {
+  for (const char* text : {"100Mb", "1Gb/s", "1Gib", "1.000", "0.4", "0.0001KB", "1 0MB", "1,5MB"})
+    EXPECT_FALSE(ParseBytes(text)) << text;
 }
 
 TEST(ParseBytes, TakesWhatPeopleWrite) {
@@ -21,6 +34,9 @@ TEST(ParseBytes, TakesWhatPeopleWrite) {
   EXPECT_EQ(ParseBytes("64KiB").value_or(-1), 65536);
   EXPECT_EQ(ParseBytes("2TB").value_or(-1), 2000000000000);
   EXPECT_EQ(ParseBytes("1TiB").value_or(-1), 1099511627776);
+  EXPECT_EQ(ParseBytes(" 64 kib\r").value_or(-1), 65536);
+  EXPECT_EQ(ParseBytes("1048576.0").value_or(-1), 1048576);
+  EXPECT_EQ(ParseBytes("3mb").value_or(-1), 3000000);
   EXPECT_EQ(ParseBytes("1.5M").value_or(-1), 1500000);
 }
 

@@ -12,7 +12,7 @@ namespace weir::cli {
 
 bool CountsBytes(std::string_view key);
 
-// The value in the setting's own unit. One without a unit is returned as it is.
+// The value in the setting's own unit. One without a unit is left for the cluster to judge.
 Result<std::string> WithoutUnit(const std::string& key, std::string text);
 
 // Reads "key=value" in the same way.

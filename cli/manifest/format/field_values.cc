@@ -51,8 +51,7 @@ Result<Value> MechanismIn(const std::string& text) {
   return MustBe("one of " + Joined(names, ", "), text);
 }
 
-Result<Value> RateIn(std::string text) {
-  std::erase(text, ' ');
+Result<Value> RateIn(const std::string& text) {
   const int64_t rate = ParseBytes(text).value_or(-1);
   if (rate != 0 && rate < 1024) return MustBe("1KiB or more, as in 50MB, or 0 for no limit", text);
   return BytesValue(rate);

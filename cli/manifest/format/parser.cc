@@ -213,7 +213,6 @@ class ObjectParser {
   Result<Setting> LimitIn(const YamlNode& node) const {
     auto text = TextIn(node);
     if (!text) return Invalid(Legible(node.key) + " " + text.error().message);
-    std::erase(*text, ' ');
     const auto entity = ParseQuotaEntity(object_.id.name);
     if (!entity) return std::unexpected(entity.error());
     const auto limit = ParseQuotaValue(node.key + "=" + *text, *entity);
