@@ -5,26 +5,10 @@
 #include <optional>
 #include <utility>
 
+#include "cli/lines/escapes.h"
+
 namespace weir::cli {
 namespace {
-
-// What stands after a backslash; -1 where it is none of ours.
-int Escaped(char c) {
-  switch (c) {
-    case 'n':
-      return '\n';
-    case 't':
-      return '\t';
-    case 'r':
-      return '\r';
-    case '0':
-      return '\0';
-    case '\\':
-      return '\\';
-    default:
-      return -1;
-  }
-}
 
 std::string SizeOf(const std::optional<Bytes>& bytes) {
   return bytes ? std::to_string(bytes->size()) : "-1";
@@ -35,33 +19,24 @@ std::string SizeOf(const std::optional<Bytes>& bytes) {
 Result<RecordFormat> RecordFormat::Parse(std::string_view format, std::string null) {
   RecordFormat parsed;
   parsed.null_ = std::move(null);
-  std::string text;
-  auto end_text = [&] {
-    if (!text.empty()) parsed.parts_.push_back({0, std::exchange(text, {})});
-  };
-  for (size_t i = 0; i < format.size(); ++i) {
-    char c = format[i];
-    if (c != '%' && c != '\\') {
-      text += c;
-      continue;
-    }
-    char next = i + 1 < format.size() ? format[++i] : ' ';
-    if (c == '%' && next == '%') {
-      text += '%';
-    } else if (c == '%' && std::string_view("tpokvhTsKS").find(next) != std::string_view::npos) {
-      end_text();
-      parsed.parts_.push_back({next, {}});
-    } else if (c == '\\' && Escaped(next) >= 0) {
-      text += static_cast<char>(Escaped(next));
-    } else {
+  while (!format.empty()) {
+    const std::string_view escaped = format.substr(0, format.find('%'));
+    auto text = Unescaped(escaped);
+    if (!text) return std::unexpected(text.error());
+    if (!text->empty()) parsed.parts_.push_back({0, *std::move(text)});
+    format.remove_prefix(escaped.size());
+    if (format.empty()) break;
+    const char field = format.size() > 1 ? format[1] : ' ';
+    if (!std::string_view("%tpokvhTsKS").contains(field)) {
       return Fail(Error::Kind::kInvalid,
-                  std::string("'") + c + next +
+                  std::string("'%") + field +
                       "' means nothing in a format: there are %t topic, %p partition, %o offset, "
                       "%k key, %v value, %h headers, %T timestamp, %s size, %K and %S sizes of key "
                       "and value (-1: none), %%, \\n, \\t, \\r, \\0 and \\\\");
     }
+    parsed.parts_.push_back(field == '%' ? Part{0, "%"} : Part{field, {}});
+    format.remove_prefix(2);
   }
-  end_text();
   return parsed;
 }
 

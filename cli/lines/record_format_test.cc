@@ -44,6 +44,10 @@ TEST(RecordFormat, PrintsHeadersAsAList) {
   EXPECT_EQ(Printed("%h", {}), "");
 }
 
+TEST(RecordFormat, ReadsTheEscapesOfPrintf) {
+  EXPECT_EQ(Printed(R"(\x1f%k\001\0%v\r\n)", {}), std::string("\x1f\x01\0\r\n", 5));
+}
+
 TEST(RecordFormat, RefusesUnknownEscapes) {
   EXPECT_FALSE(RecordFormat::Parse("%x"));
   EXPECT_FALSE(RecordFormat::Parse("%"));

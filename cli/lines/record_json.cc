@@ -12,6 +12,7 @@
 #include "common/base/excerpt.h"
 #include "common/security/sasl/base64.h"
 #include "common/text/json_string.h"
+#include "common/text/rfc3339.h"
 #include "common/text/utf8.h"
 
 namespace weir::cli {
@@ -144,6 +145,9 @@ Result<InputRecord> ParseRecordJson(std::string_view line) {
   if (const JsonValue& time = object["timestamp_ms"]; !time.is_null()) {
     if (!time.is_number_integer() || (time.is_number_unsigned() && !IsWithin(time, INT64_MAX)))
       return Malformed("timestamp_ms must be a number of milliseconds since 1970");
+    // Retention would delete a record of 1970 at once. A consumed record keeps whatever it had.
+    if (LooksLikeUnixSeconds(time.get<int64_t>()) && !object.contains("offset"))
+      return Malformed("timestamp_ms looks like seconds since 1970: multiply it by 1000");
     record->timestamp = WallTime{time.get<int64_t>()};
   }
   if (const JsonValue& partition = object["partition"]; !partition.is_null()) {

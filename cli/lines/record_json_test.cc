@@ -25,6 +25,12 @@ TEST(RecordJson, KeepsEveryByteOnOneLine) {
   }
 }
 
+TEST(RecordJson, RefusesSecondsAsATimestampUnlessTheRecordWasConsumed) {
+  EXPECT_FALSE(ParseRecordJson(R"({"value":"","timestamp_ms":1777643100})"));
+  EXPECT_TRUE(ParseRecordJson(R"({"value":"","timestamp_ms":1777643100,"offset":7})"));
+  EXPECT_TRUE(ParseRecordJson(R"({"value":"","timestamp_ms":1777643100000})"));
+}
+
 TEST(RecordJson, RefusesWhatItWouldHaveToGuess) {
   for (const char* line :
        {"text", "[]", R"({"key":"a"})", R"({"value":1})", R"({"value":"","kye":"a"})",

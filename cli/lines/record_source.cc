@@ -94,7 +94,11 @@ Result<std::optional<InputRecord>> RecordSource::NextLine() {
   if (!*taken) return std::nullopt;
   first_line_ = lines_;
   if (shape_.is_json) return FromJson();
-  if (shape_.key_separator.empty()) return Made(std::nullopt, std::exchange(text_, {}));
+  if (shape_.key_separator.empty()) {
+    const bool is_null = shape_.empty_is_null && text_.empty();
+    if (shape_.skips_blank_lines && IsBlank() && !is_null) return std::nullopt;
+    return Made(std::nullopt, std::exchange(text_, {}));
+  }
   size_t at = text_.find(shape_.key_separator);
   if (at == std::string::npos && IsBlank() && !shape_.single_record) return std::nullopt;
   if (at == std::string::npos) {

@@ -42,6 +42,8 @@ struct InputShape {
   bool single_record = false;
   // Each line is as record_json.h reads it.
   bool is_json = false;
+  // A blank line is no record, because values are parsed. It may still be a null value.
+  bool skips_blank_lines = false;
 };
 
 class RecordSource {

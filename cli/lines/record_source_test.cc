@@ -34,6 +34,12 @@ TEST(RecordSource, TakesEachLineAsAValue) {
   EXPECT_EQ(All("", {}), Records());
 }
 
+TEST(RecordSource, SkipsBlankLinesBetweenParsedValuesUnlessTheyAreNull) {
+  EXPECT_EQ(All("\n1\r\n \r\n\n", {.skips_blank_lines = true}), (Records{{std::nullopt, "1", 2}}));
+  EXPECT_EQ(All("\n", {.empty_is_null = true, .skips_blank_lines = true}),
+            (Records{{std::nullopt, std::nullopt, 1}}));
+}
+
 TEST(RecordSource, TakesTheWholeInputAsASingleRecord) {
   const std::string text = "\xff\xfe:\r\n\n" + std::string(100'000, 'x') + "\n";
   EXPECT_EQ(All(text, {.single_record = true}), (Records{{std::nullopt, text, 1}}));

@@ -6,16 +6,37 @@
 #include <filesystem>
 #include <iostream>
 #include <map>
+#include <utility>
+
+#include "cli/command/commands.h"
+#include "cli/lines/escapes.h"
 
 namespace weir::cli {
+namespace {
+
+// Returns the mistake, or nothing. A backslash alone escapes nothing, and so is itself.
+std::string UnescapeSeparator(std::string& text) {
+  if (text == "\\") return "";
+  auto separator = Unescaped(text);
+  if (!separator) return separator.error().message;
+  text = *std::move(separator);
+  return "";
+}
+
+}  // namespace
 
 void AddInputOptions(CLI::App* command, InputShape& shape) {
-  auto* separator = command->add_option("-K,--key-separator", shape.key_separator,
-                                        "The separator between the key and the value in a line");
+  auto* separator =
+      command
+          ->add_option("-K,--key-separator", shape.key_separator,
+                       "The separator between the key and the value in a line, such as : or '\\t'")
+          ->transform(CLI::Validator(UnescapeSeparator, ""))
+          ->check(NotEmpty());
   command
       ->add_option(
           "--stanzas", shape.stanza_field,
           "Read one record per paragraph, as in Debian's control files; this field is the key")
+      ->check(NotEmpty())
       ->excludes(separator);
   command->add_flag("-Z,--empty-is-null", shape.empty_is_null,
                     "Treat an empty key or value as null; a null value is a tombstone");

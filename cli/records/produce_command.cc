@@ -104,6 +104,8 @@ host::Task<int> Produce(Cluster& cluster, ProduceOptions options, std::istream& 
     code = co_await ChooseSchema(cluster, options, schema::Part::kValue, config->encoder.value);
   }
   if (code != kOk) co_return code;
+  const bool parses_values = options.value_schema || options.value_type != nullptr;
+  options.shape.skips_blank_lines = parses_values && !options.shape.single_record;
   auto* input = new InputThread(cluster.host.strand, in, options.shape);
   Producing run(cluster.host, cluster.routing, *config, *input);
   co_await host::AwaitDone([&](auto done) { run.Run(std::move(done)); });
@@ -131,6 +133,8 @@ int RunProduce(const Common& common, const ProduceOptions& options) {
   if (shape.is_json && (splits || shape.empty_is_null))
     return Complain("--format json excludes --key-separator, --stanzas and --empty-is-null",
                     kUsage);
+  if (shape.key_separator.contains('\n') && !shape.single_record)
+    return Complain("no line contains a line break, so --key-separator cannot be one", kUsage);
   if (options.keeps_partitions && !shape.is_json)
     return Complain("--keep-partitions needs --format json", kUsage);
   if ((options.key_schema || options.key_type != nullptr) && !splits && !options.key &&
@@ -167,9 +171,11 @@ void AddRecordOptions(CLI::App* produce, ProduceOptions& options) {
       ->add_option("-H,--header", options.headers,
                    "A header of every record, name=value; may be repeated")
       ->allow_extra_args(false);
-  produce->add_option("--timestamp", options.timestamp,
-                      "The timestamp of every record: 2026-05-01T13:45:00Z, -90m, milliseconds "
-                      "since 1970, or @SECONDS; default: the current time");
+  produce
+      ->add_option("--timestamp", options.timestamp,
+                   "The timestamp of every record: 2026-05-01T13:45:00Z, -90m, milliseconds "
+                   "since 1970, or @SECONDS; default: the current time")
+      ->check(NotEmpty());
   std::vector<std::string> compressions;
   for (codec::Compression each : codec::kCompressions) {
     compressions.emplace_back(codec::NameOf(each));
@@ -224,7 +230,7 @@ void AddProduceCommand(CLI::App& app, Invocation& invocation) {
   produce->add_flag("--progress", options->progress, "Print progress to stderr every second");
   produce->add_option("--report", options->report, "Write the measurements to this file, as JSON");
   produce->footer(
-      "Each line is one record. With --key-separator, blank lines are skipped.\n"
+      "Each line is one record. Blank lines are skipped if lines have keys, a schema or a type.\n"
       "An invalid line is reported, and the other lines are still written. If the cluster rejects "
       "a\n"
       "record, it rejects the other lines of that batch too, and they are reported as well. After "
