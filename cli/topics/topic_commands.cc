@@ -27,7 +27,7 @@ namespace admin = weir::admin::v1;
 
 struct CreateOptions {
   std::vector<std::string> topics;
-  int partitions = 1;
+  std::optional<int> partitions;
   int replicas = 0;
   std::vector<std::string> configs;
   bool if_not_exists = false;
@@ -80,7 +80,7 @@ host::Task<int> Create(Cluster& cluster, Common common, CreateOptions options, s
   }
   admin::CreateTopicRequest request;
   request.set_topic(topic);
-  request.set_partition_count(options.partitions);
+  request.set_partition_count(options.partitions.value_or(0));
   request.set_replication_factor(options.replicas);
   request.set_validate_only(common.dry_run);
   for (const std::string& text : options.configs) {
@@ -278,12 +278,11 @@ void AddCreate(CLI::App* noun, Invocation& invocation) {
   auto options = std::make_shared<CreateOptions>();
   CLI::App* create = noun->add_subcommand("create", "Create topics");
   create->add_option("NAME", options->topics, "The names of the topics")->required();
-  create->add_option("-p,--partitions", options->partitions, "How many partitions it has")
-      ->capture_default_str();
-  create
-      ->add_option("-r,--replicas", options->replicas,
-                   "The replication factor; 0: three, or the number of nodes if fewer")
-      ->capture_default_str();
+  create->add_option("-p,--partitions", options->partitions,
+                     "How many partitions it has; default: the cluster's num.partitions");
+  create->add_option("-r,--replicas", options->replicas,
+                     "The replication factor; default: the cluster's default.replication.factor, "
+                     "or the number of nodes if fewer");
   create->add_option("-c,--config", options->configs, "A setting, key=value; may be repeated");
   create->add_flag("--if-not-exists", options->if_not_exists,
                    "Succeed if the topic exists, and leave it unchanged");

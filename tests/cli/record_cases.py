@@ -87,6 +87,40 @@ class Records(Case):
             self.assertEqual(self.sh(f"weir consume ranged {options} -f %o"), offsets, options)
         self.refused("weir group seek g --to 1777643100000", 1, "--to-time 1777643100000")
 
+    def test_a_time_range_takes_ordinary_times(self):
+        self.sh("weir topic create timed -c retention.ms=forever")
+        self.sh("echo a | weir produce timed --timestamp 2024-05-01T13:45:00.25Z")
+        times = "--from-time 2024-05-01T13:45:00.250 --until-time '2024-05-01 15:45:01 +0200'"
+        self.assertEqual(self.sh(f"weir consume timed {times} -f %T"), "1714571100250")
+        self.refused("weir consume timed --from-time -1h --until-time -2h", 2, "is after")
+        for line in ("consume timed --from-time", "group seek g --to", "topic trim timed --before"):
+            self.refused(f"weir {line} 2024-05-01T13:45:00", 2, "has no time zone")
+
+    def test_a_separator_may_be_an_escape(self):
+        self.sh("weir topic create separated")
+        for separator, typed in (("\t", r"\t"), ("\x01", r"\001"), ("\\", "\\")):
+            line = f"ada{separator}one\\ttwo"
+            self.stage.run("weir", "produce", "separated", "-K", typed, given=line)
+        records = [(each["key"], each["value"]) for each in self.read("separated")]
+        self.assertEqual(records, [("ada", r"one\ttwo")] * 3)
+        for typed, words in ((r"\q", "unknown escape"), (r"\n", "line break"), ("", "is empty")):
+            self.refused(f"weir produce separated -K '{typed}' </dev/null", 2, words)
+
+    def test_a_blank_line_is_no_value_of_a_schema_or_a_type(self):
+        self.sh(r"""
+            weir topic create parsed
+            echo '"long"' | weir schema register parsed-value -
+            printf '1\n\n' | weir produce parsed --value-schema
+            printf '2\r\n \r\n' | weir produce parsed --value-type int64
+            """)
+        self.assertEqual(len(self.read("parsed")), 2)
+
+    def test_a_new_topic_has_the_clusters_number_of_partitions(self):
+        self.sh("weir config set num.partitions=3")
+        self.addCleanup(self.sh, "weir config reset num.partitions")
+        self.assertEqual(self.column("weir topic create usual", "partitions"), [3])
+        self.assertEqual(self.column("weir topic create single -p 1", "partitions"), [1])
+
     def test_a_time_range_passes_over_transaction_markers(self):
         self.sh("weir topic create backfill -c retention.ms=forever")
         servers = self.value("weir dev start")["kafka"]
