@@ -57,6 +57,7 @@ Cluster::Cluster(host::Host at, std::vector<std::string> endpoints, const Common
     : host(at),
       login(std::move(as)),
       bootstrap(endpoints),
+      allows_unusual_names(common.allows_unusual_names),
       patience{.overall = std::chrono::seconds(common.timeout_seconds),
                .attempt = std::chrono::seconds(5)},
       routing(at, std::move(endpoints)),

@@ -61,6 +61,7 @@ struct Cluster {
   host::Host host;
   const Login login;
   const std::vector<std::string> bootstrap;
+  const bool allows_unusual_names;
   client::Routing::Patience patience;
   client::Routing routing;
   client::Admin admin;

@@ -353,6 +353,7 @@ void AddApplyCommand(CLI::App& app, Invocation& invocation) {
                  "Also set the secrets that the files name for existing users and mirrors")
       ->excludes(check);
   AddYes(command, invocation);
+  AddAllowUnusualNames(command, invocation);
   AddFormat(command, invocation);
   command->footer(
       "It validates all files before it changes anything, and deletes nothing without --prune.\n"

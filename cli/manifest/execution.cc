@@ -99,9 +99,12 @@ class Execution {
     if (CallOf(batch.front()).request == nullptr) return nullptr;
     std::shared_ptr<Message> request(CallOf(batch.front()).request->New());
     for (const Change& change : batch) request->MergeFrom(*CallOf(change).request);
-    if (only_validates_ && !batch.front().can_be_validated) return request;
     const auto* fields = request->GetDescriptor();
     const auto* reflection = request->GetReflection();
+    if (const auto* unusual = fields->FindFieldByName("allow_unusual_names")) {
+      reflection->SetBool(request.get(), unusual, cluster_.allows_unusual_names);
+    }
+    if (only_validates_ && !batch.front().can_be_validated) return request;
     reflection->SetBool(request.get(), fields->FindFieldByName("validate_only"), only_validates_);
     reflection->SetString(request.get(), fields->FindFieldByName("request_id"),
                           cluster_.host.random.NextUuid().ToBytes());

@@ -196,6 +196,7 @@ void AddRule(CLI::App* verb, Invocation& invocation) {
   AddHosts(verb, *arguments, "Only for clients at this IP address; may be repeated");
   AddFormat(verb, invocation);
   AddDryRun(verb, invocation);
+  AddAllowUnusualNames(verb, invocation);
   OnNamed(verb, invocation, [arguments](const Common& common) {
     return RunParsed(common, AclsOf(*arguments), CreateAcls);
   });

@@ -126,17 +126,17 @@ void AddQuotaCommands(CLI::App& app, Invocation& invocation) {
             [options, run](const Common& common) { return run(common, *options); });
     return verb;
   };
-  add("set", "Set quotas; each node enforces them separately",
-      "The keys are producer_byte_rate, consumer_byte_rate, request_percentage (100 is one\n"
-      "thread) and controller_mutation_rate; for an address, connection_creation_rate.\n"
-      "Examples:\n"
-      "  weir quota set user:alice producer_byte_rate=10MiB/s consumer_byte_rate=50MB/s\n"
-      "  weir quota set 'user:*' request_percentage=50\n"
-      "  weir quota set ip:10.0.0.1 connection_creation_rate=20/s",
-      RunSetQuota)
-      ->add_option("QUOTA", options->words, "KEY=VALUE")
-      ->required()
-      ->delimiter(',');
+  CLI::App* set =
+      add("set", "Set quotas; each node enforces them separately",
+          "The keys are producer_byte_rate, consumer_byte_rate, request_percentage (100 is one\n"
+          "thread) and controller_mutation_rate; for an address, connection_creation_rate.\n"
+          "Examples:\n"
+          "  weir quota set user:alice producer_byte_rate=10MiB/s consumer_byte_rate=50MB/s\n"
+          "  weir quota set 'user:*' request_percentage=50\n"
+          "  weir quota set ip:10.0.0.1 connection_creation_rate=20/s",
+          RunSetQuota);
+  set->add_option("QUOTA", options->words, "KEY=VALUE")->required()->delimiter(',');
+  AddAllowUnusualNames(set, invocation);
   add("delete", "Delete quotas",
       "Examples:\n  weir quota delete user:alice\n"
       "  weir quota delete user:alice,client:app producer_byte_rate",

@@ -87,10 +87,6 @@ using RoleCommand = host::Task<int> (*)(Cluster&, Common, RoleOptions);
 int RunRoleChange(const Common& common, RoleOptions options, RoleCommand command) {
   if (options.name.starts_with("Role:")) options.name.erase(0, options.name.find(':') + 1);
   for (std::string& member : options.members) {
-    // A certificate's subject has commas too, but never without an equals sign.
-    if (member.contains(',') && !member.contains('=')) {
-      return Complain("'" + member + "' looks like a list: put spaces between members", kUsage);
-    }
     const auto principal = ParsePrincipal(member);
     if (!principal) return Complain(principal.error().message, kUsage);
     member = *principal;
@@ -124,11 +120,13 @@ void AddRoleCommands(CLI::App& app, Invocation& invocation) {
                          "  weir acl allow Role:analysts read 'topic:orders-*' 'group:analysts-*'",
                          CreateRole);
   members(create);
+  AddAllowUnusualNames(create, invocation);
   create->add_flag("--if-not-exists", options->if_not_exists,
                    "Succeed if the role exists, and leave its members unchanged");
-  members(
-      add("add", "Add members to a role", "Examples:\n  weir role add analysts bob", AddMembers))
-      ->required();
+  CLI::App* extend =
+      add("add", "Add members to a role", "Examples:\n  weir role add analysts bob", AddMembers);
+  members(extend)->required();
+  AddAllowUnusualNames(extend, invocation);
   members(add("remove", "Remove members from a role", "Examples:\n  weir role remove analysts bob",
               RemoveMembers))
       ->required();

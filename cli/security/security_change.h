@@ -18,6 +18,9 @@ template <class Response, class Request>
 host::Task<client::Outcome<Response>> ChangeSecurity(Cluster& cluster, Common common,
                                                      std::string method, Request request) {
   request.set_validate_only(common.dry_run);
+  if constexpr (requires { request.allow_unusual_names(); }) {
+    request.set_allow_unusual_names(cluster.allows_unusual_names);
+  }
   auto response = co_await AskToChange<Response>(cluster, std::move(method), std::move(request));
   if (response && !common.dry_run) co_await AwaitNodes(cluster, response->metadata_index());
   co_return response;

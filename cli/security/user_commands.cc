@@ -63,7 +63,8 @@ void PrintWithPassword(const Common& common, const UserOptions& options,
 
 host::Task<int> CreateUser(Cluster& cluster, Common common, UserOptions options,
                            std::string password) {
-  if (options.name.contains(':')) {
+  // It may be name:password, which must not reach the cluster's audit log.
+  if (options.name.contains(':') && !common.allows_unusual_names) {
     co_return Complain(
         "a name with ':' could not log in over gRPC or HTTP; a password is not part of the name",
         kUsage);
@@ -197,6 +198,7 @@ void AddUserCommands(CLI::App& app, Invocation& invocation) {
   create->add_flag("--if-not-exists", options->if_not_exists,
                    "Succeed if the user exists, and leave its password unchanged");
   AddPasswordChange(create, invocation, options, CreateUser);
+  AddAllowUnusualNames(create, invocation);
 
   CLI::App* set = noun->add_subcommand("set-password", "Change a user's password");
   set->footer(

@@ -155,7 +155,8 @@ class SecureManifests(ManifestCase):
             weir topic create orders -p 2 -c segment.bytes=2097152; weir topic create no
             weir user create 007 --new-password-file password
             weir role create 1e3 007 'Group:a "b": c'
-            weir acl allow Role:1e3 read,delete 'topic:*' $'group:a\nb' 'group:c\*' --host 10.0.0.0/8
+            weir acl allow Role:1e3 read,delete 'topic:*' $'group:a\nb' 'group:c\*' \
+                --host 10.0.0.0/8 --allow-unusual-names
             weir acl deny '*' write topic:private
             weir quota set 'user:007,client:*' producer_byte_rate=1500 request_percentage=12.5
             weir config set log.roll.hours=24
@@ -174,7 +175,9 @@ class SecureManifests(ManifestCase):
 
         self.refused("cd empty; weir apply -f ../all.yaml", 1, "add password-file: FILE or")
         self.write("all.yaml", text.replace('name: "007"', 'name: "007"\npassword-file: password'))
-        self.assertNotIn("hidden", self.sh("cd empty; weir apply -f ../all.yaml --yes 2>&1"))
+        apply = "cd empty; weir apply -f ../all.yaml --yes"
+        self.refused(apply, 1, "has a control character")
+        self.assertNotIn("hidden", self.sh(f"{apply} --allow-unusual-names 2>&1"))
         self.assertEqual(self.sh(f"cd empty; {export}"), text)
         self.sh("cd empty; weir topic list --user 007 --password-file ../password")
 

@@ -51,7 +51,6 @@ class CredentialsAlone(Case):
             "acl explain alice read 'topic:a*'": "name one resource",
             "acl --add --allow-principal User:alice": "weir acl allow",
             "acls": "here use weir acl",
-            "role create readers alice,bob": "put spaces between members",
             "quota set alice producer_byte_rate=1MB": "user:NAME",
             "quota set user:alice producer_byte_rate=fast": "write 500KB",
             "quota set user:alice bytes=1": "producer_byte_rate",
@@ -277,6 +276,30 @@ class WithSecureCluster(Case):
         self.assertIn("did you mean admin?", said("admn"))
         self.assertNotIn("note", said("admin") + said("CN=elsewhere") + said("'*'"))
         self.refused("weir user create a:b --generate", 2, "not part of the name")
+
+    def test_a_name_that_looks_like_a_mistake_is_stored_only_if_it_is_meant(self) -> None:
+        self.sh("weir role create odd")
+        for line, words in {
+            "acl deny odd read 'topic:orders, payroll'": "looks like a list",
+            "acl deny 'dave, alice' read topic:odd": "looks like a list",
+            "acl deny 'CN=odd, O=shop' read topic:odd": "matches no certificate",
+            "quota set user:user:eve producer_byte_rate=1MB": "has a type",
+            "user create user:odd --generate --dry-run": "not part of the name",
+            "user create ' odd' --generate --dry-run": "with a space",
+            "role create odder alice,bob --dry-run": "looks like a list",
+            "role add odd 'Group:Sales, EMEA'": "looks like a list",
+        }.items():
+            self.assertIn(words, self.sh(f"! weir {line} 2>&1"), line)
+            self.sh(f"weir {line} --allow-unusual-names")
+        self.sh("""
+            weir acl deny 'dave, alice' read topic:odd
+            weir export acl quota role | weir apply -f - --check
+            weir acl delete odd read 'topic:orders, payroll'
+            weir acl delete --resource topic:odd
+            weir quota delete user:user:eve
+            weir role remove odd 'Group:Sales, EMEA'
+            weir role delete odd
+            """)
 
     def test_a_password_is_rotated(self) -> None:
         old = self.user("rotating")

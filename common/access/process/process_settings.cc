@@ -16,6 +16,7 @@
 #include "common/http/url.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_name.h"
+#include "common/security/admin/unusual_names.h"
 
 namespace weir::access {
 namespace {
@@ -290,6 +291,12 @@ security::AuthorizationSettings ReadAuthorization(FlagReader& flags) {
     if (!IsOnePrincipal(principal) || principal == security::kEveryUser) {
       flags.Reject("--super_users: " + flags::Printable(principal) +
                    " is not one principal; write 'User:admin;User:backup', with semicolons");
+    }
+    // An identity provider chooses the names of groups, and they may be any text.
+    const auto mistake = security::MistakeInPrincipal(principal);
+    if (mistake && principal.starts_with(security::kUserPrefix)) {
+      flags.Reject("--super_users: " + flags::Printable(principal) + " " + *mistake +
+                   ". Semicolons separate principals, as in 'User:admin;User:backup'");
     }
     out.super_users.push_back(std::move(principal));
   }

@@ -122,6 +122,8 @@ TEST(ProcessSettings, AMistakeSaysWhatToChange) {
       {{{"authorization", "enforce"}}, "--super_users=User:admin"},
       {{{"super_users", "admin"}}, "User:admin;User:backup"},
       {{{"super_users", "User:a,User:b"}}, "with semicolons"},
+      {{{"super_users", "User:admin,backup"}}, "looks like a list"},
+      {{{"super_users", "User:CN=a, O=b"}}, "matches no certificate"},
       {{{"super_users", "User:*"}}, "not one principal"},
       {{{"oauth_jwks_url", "https://me:secret@issuer.example/keys"}}, "must not contain a user"},
       {{{"oauth_issuer", "https://issuer.example"}}, "--oauth_jwks_url"},

@@ -12,6 +12,7 @@
 #include "common/security/authorizer.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/mirrored.h"
+#include "controller/service/security/name_checks.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
 
@@ -27,9 +28,10 @@ std::unexpected<Refusal> RefuseWithoutAuthorization() {
                 "with --authorization=log or --authorization=enforce");
 }
 
-Answer<decide::Command> CreateAclsCommand(const AccessControl& access,
+Answer<decide::Command> CreateAclsCommand(const AccessControl& access, const metadata::Image& image,
                                           const v1::CreateAclsRequest& request) {
   if (!access.is_enabled()) return RefuseWithoutAuthorization();
+  RETURN_IF_ERROR(CheckNames(image.security, request));
   decide::CreateAcls change;
   for (const v1::Acl& message : request.acls()) {
     auto acl = security::FromMessage(message);
@@ -151,7 +153,7 @@ host::Methods AclMethods(const AdminCalls* calls) {
   host::Methods methods;
   methods[admin::v1::Acls::kCreateAcls] =
       calls->Change<v1::CreateAclsResponse>([calls](const v1::CreateAclsRequest& request) {
-        return CreateAclsCommand(calls->security().access, request);
+        return CreateAclsCommand(calls->security().access, calls->image(), request);
       });
   methods[admin::v1::Acls::kDeleteAcls] = calls->Change(
       [calls](const v1::DeleteAclsRequest& request) {

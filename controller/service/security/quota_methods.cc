@@ -7,6 +7,7 @@
 #include "common/security/admin/quota_keys.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/mirrored.h"
+#include "controller/service/security/name_checks.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
 
@@ -23,7 +24,9 @@ Answer<security::QuotaType> NextQuotaType(const std::string& key,
   return Refuse(ErrorCode::kInvalidRequest, key + " is named twice in the request: name it once");
 }
 
-Answer<decide::Command> UpdateQuotaCommand(const v1::UpdateQuotaRequest& request) {
+Answer<decide::Command> UpdateQuotaCommand(const metadata::Image& image,
+                                           const v1::UpdateQuotaRequest& request) {
+  RETURN_IF_ERROR(CheckNames(image.security, request));
   auto entity = security::FromMessage(request.entity());
   if (!entity) return std::unexpected(entity.error());
   decide::UpdateQuota change{.entity = *std::move(entity)};
@@ -66,7 +69,9 @@ Answer<v1::ListQuotasResponse> ListQuotas(const metadata::Image& image,
 host::Methods QuotaMethods(const AdminCalls* calls) {
   host::Methods methods;
   methods[admin::v1::Quotas::kUpdateQuota] =
-      calls->Change<v1::UpdateQuotaResponse>(UpdateQuotaCommand);
+      calls->Change<v1::UpdateQuotaResponse>([calls](const v1::UpdateQuotaRequest& request) {
+        return UpdateQuotaCommand(calls->image(), request);
+      });
   methods[admin::v1::Quotas::kListQuotas] = calls->Read(ListQuotas);
   return methods;
 }

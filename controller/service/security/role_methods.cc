@@ -5,6 +5,7 @@
 #include <functional>
 #include "controller/service/security/methods.h"
 #include "controller/service/security/mirrored.h"
+#include "controller/service/security/name_checks.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
 
@@ -17,14 +18,18 @@ std::vector<std::string> Principals(const google::protobuf::RepeatedPtrField<std
   return {field.begin(), field.end()};
 }
 
-Answer<decide::Command> CreateRoleCommand(const v1::CreateRoleRequest& request) {
+Answer<decide::Command> CreateRoleCommand(const metadata::Image& image,
+                                          const v1::CreateRoleRequest& request) {
+  RETURN_IF_ERROR(CheckNames(image.security, request));
   const auto name = NameIn(kRoleCollection, request.name());
   if (!name) return std::unexpected(name.error());
   return SecurityCommand(decide::CreateRole{*name, Principals(request.members())},
                          request.request_id());
 }
 
-Answer<decide::Command> UpdateRoleCommand(const v1::UpdateRoleRequest& request) {
+Answer<decide::Command> UpdateRoleCommand(const metadata::Image& image,
+                                          const v1::UpdateRoleRequest& request) {
+  RETURN_IF_ERROR(CheckNames(image.security, request));
   const auto name = NameIn(kRoleCollection, request.name());
   if (!name) return std::unexpected(name.error());
   return SecurityCommand(decide::UpdateRole{*name, Principals(request.add_members()),
@@ -61,8 +66,14 @@ Answer<v1::ListRolesResponse> ListRoles(const metadata::Image& image,
 
 host::Methods RoleMethods(const AdminCalls* calls) {
   host::Methods methods;
-  methods[admin::v1::Roles::kCreateRole] = calls->Change<v1::CreateRoleResponse>(CreateRoleCommand);
-  methods[admin::v1::Roles::kUpdateRole] = calls->Change<v1::UpdateRoleResponse>(UpdateRoleCommand);
+  methods[admin::v1::Roles::kCreateRole] =
+      calls->Change<v1::CreateRoleResponse>([calls](const v1::CreateRoleRequest& request) {
+        return CreateRoleCommand(calls->image(), request);
+      });
+  methods[admin::v1::Roles::kUpdateRole] =
+      calls->Change<v1::UpdateRoleResponse>([calls](const v1::UpdateRoleRequest& request) {
+        return UpdateRoleCommand(calls->image(), request);
+      });
   methods[admin::v1::Roles::kDeleteRole] = calls->Change<v1::DeleteRoleResponse>(DeleteRoleCommand);
   methods[admin::v1::Roles::kListRoles] = calls->Read(ListRoles);
   return methods;

@@ -5,6 +5,7 @@
 
 #include "common/security/sasl/scram_keys.h"
 #include "controller/service/security/methods.h"
+#include "controller/service/security/name_checks.h"
 #include "controller/service/security/requests.h"
 #include "proto/admin/security.pb.h"
 
@@ -41,6 +42,9 @@ class PasswordChanges {
   void Create(const v1::CreateUserRequest& request, AdminCalls::Commanded commanded) const {
     const auto name = CheckPasswordRequest(request);
     if (!name) return commanded(std::unexpected(name.error()));
+    if (const auto usual = CheckNames(calls_->image().security, request); !usual) {
+      return commanded(std::unexpected(usual.error()));
+    }
     Derive(decide::CreateUser{*name, Salts(nullptr), RandomSecret(host_.random)}, request,
            std::move(commanded));
   }
