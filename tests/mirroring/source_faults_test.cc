@@ -216,6 +216,21 @@ TEST_F(SourceFault, RetentionStopsTheCopyUntilItMaySkip) {
   ExpectEqualReplicas(west_);
 }
 
+// The source deletes a record several times while the replicas truncate to the gap's start.
+TEST_F(SourceFault, ACopyOvertakesRetentionThatKeepsDeleting) {
+  StartMirror([](v1::MirrorSpec& spec) { spec.set_skip_expired(true); });
+  Overtake();
+  int64_t start = 8;
+  for (; start < 60; ++start) {
+    east_.Write(kOrders, {"c"});
+    east_.Trim(kOrders, start + 1);
+    RunFor(std::chrono::milliseconds(150));
+  }
+  EXPECT_EQ(Status().high_watermark(), start + 1);
+  EXPECT_EQ(Status().skipped_offsets() + std::ssize(west_.Read(kOrders)), start + 1);
+  ExpectEqualReplicas(west_);
+}
+
 TEST_F(SourceFault, RetentionOfATransactionsMarkerLeavesNoneHanging) {
   auto open = east_.Begin("open", kOrders, {"undecided"});
   StartMirror([](v1::MirrorSpec& spec) { spec.set_skip_expired(true); });

@@ -11,18 +11,25 @@ namespace {
 
 using metadata::MirroredPartition;
 using CopyFinding = MirrorRequest::Findings::Finding;
+using Gap = MirrorRequest::Findings::Gap;
 
-// The truncation removes what another replica may have copied beyond the leader's log end offset.
-Answer<void> SkipGap(Draft& step, const PartitionId& id, Offset start, Offset end, WallTime now) {
+Answer<void> SkipGap(Draft& step, const PartitionId& id, const Gap& gap, WallTime now) {
+  const Offset start(gap.start());
+  const Offset end(gap.end());
   if (start >= end) return Refuse(ErrorCode::kInvalidRequest, "a gap must end after its start");
-  RETURN_IF_ERROR(CheckTruncatable(step.image(), id, start));
   MirroredPartition partition = MirroredPartitionOf(step.image(), id);
+  // An extension can arrive after the leader has moved on to a later gap.
+  if (gap.is_extension() && start != partition.gap_start) return {};
   partition.skipped_offsets += std::max<int64_t>(end - std::max(start, partition.gap_end), 0);
-  partition.gap_start = start;
   partition.gap_end = std::max(end, partition.gap_end);
-  partition.gap_at = now;
-  partition.truncate_to = start;
-  BumpLeaderEpoch(step, id);
+  if (!gap.is_extension()) {
+    // Another replica may have copied records beyond the leader's log end offset.
+    RETURN_IF_ERROR(CheckTruncatable(step.image(), id, start));
+    partition.gap_start = start;
+    partition.gap_at = now;
+    partition.truncate_to = start;
+    BumpLeaderEpoch(step, id);
+  }
   SetMirrored(step, id, partition);
   return {};
 }
@@ -45,7 +52,7 @@ Answer<void> RecordFinding(Draft& step, const PartitionId& id, const CopyFinding
     partition.gap_at = now;
     SetMirrored(step, id, partition);
   } else if (finding.has_skip()) {
-    return SkipGap(step, id, Offset(finding.skip().start()), Offset(finding.skip().end()), now);
+    return SkipGap(step, id, finding.skip(), now);
   } else if (finding.diverged()) {
     partition.is_diverged = true;
     SetMirrored(step, id, partition);

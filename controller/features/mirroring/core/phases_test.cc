@@ -136,6 +136,25 @@ TEST_F(MirrorPhases, SkippedOffsetsCountOnce) {
   EXPECT_EQ(Mirrored("a", 0).skipped_offsets, 17);
 }
 
+TEST_F(MirrorPhases, AnExtensionMovesOnlyTheEndOfItsOwnGap) {
+  const auto extend = [&](int64_t start, int64_t end) {
+    Finding finding = FindingOf("a");
+    finding.mutable_skip()->set_start(start);
+    finding.mutable_skip()->set_end(end);
+    finding.mutable_skip()->set_is_extension(true);
+    return Report({finding});
+  };
+  now_ = {2000};
+  ASSERT_EQ(Skip("a", 5, 9), "OK");
+  ASSERT_EQ(ReportTruncated("a"), "OK");
+  now_ = {3000};
+  ASSERT_EQ(extend(5, 12), "OK");
+  ASSERT_EQ(extend(2, 20), "OK");
+  const metadata::MirroredPartition expected{{}, false, Offset(5), Offset(12), {2000}, 7};
+  EXPECT_TRUE(Mirrored("a", 0) == expected);
+  EXPECT_EQ(Epoch("a"), 1002);
+}
+
 TEST_F(MirrorPhases, AnEmptySourceIsRecordedOnceAndTruncatesNothing) {
   now_ = {2000};
   ASSERT_EQ(Skip("a", 0, 0), "OK");

@@ -222,18 +222,32 @@ void CopiedPartition::Take(const Position& from, const Inspection& inspection,
     finding.set_source_epoch(raise->source_epoch.value());
     AwaitController(std::move(finding), "raise the partition's leader epoch");
   } else if (const auto* skip = std::get_if<Skip>(&step)) {
-    LOG(WARNING) << "mirror " << link_.name << " skips the offsets from " << skip->start
-                 << " up to " << skip->end << " of " << name_.topic << '-' << name_.partition
-                 << ", which the source has deleted";
-    finding.mutable_skip()->set_start(skip->start.value());
-    finding.mutable_skip()->set_end(skip->end.value());
-    AwaitController(std::move(finding), "record the skipped offsets");
+    RecordGap(led, *skip);
   } else if (const auto& problem = std::get<Problem>(step);
              problem.cause == Causes::CAUSE_DIVERGED) {
     Diverged(from, problem.message);
   } else {
     Fail(problem);
   }
+}
+
+// The source goes on deleting while the replicas truncate to a gap's start. If each wider gap
+// needed another truncation, the copy might never catch the source's log start offset.
+void CopiedPartition::RecordGap(const partition::Partition& led, const Skip& gap) {
+  const bool is_extension =
+      rules_.stored.gap_start == gap.start && rules_.stored.gap_end > gap.start;
+  if (is_extension && !led.IsFollowedByAll()) {
+    return Fail({Causes::CAUSE_LOCAL, "it waits until every replica follows its leader",
+                 "start the nodes that have its replicas, or reassign it"});
+  }
+  LOG(WARNING) << "mirror " << link_.name << " skips the offsets from " << gap.start << " up to "
+               << gap.end << " of " << name_.topic << '-' << name_.partition
+               << ", which the source has deleted";
+  Finding finding;
+  finding.mutable_skip()->set_start(gap.start.value());
+  finding.mutable_skip()->set_end(gap.end.value());
+  finding.mutable_skip()->set_is_extension(is_extension);
+  AwaitController(std::move(finding), "record the skipped offsets");
 }
 
 void CopiedPartition::Postpone(const SourceLog& source, WallTime sent_at, Problem problem) {

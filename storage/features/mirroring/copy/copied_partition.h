@@ -79,6 +79,7 @@ class CopiedPartition {
   void AdvanceRecoveryPoint(Offset high_watermark);
   void AppendRuns(partition::Partition& led, const Append& append,
                   const std::shared_ptr<const void>& memory);
+  void RecordGap(const partition::Partition& led, const Skip& gap);
   void ReportDivergence();
   void AwaitController(Finding finding, const std::string& purpose);
   std::optional<Problem> CurrentProblem() const;
