@@ -37,16 +37,6 @@ std::optional<schema::SchemaId> RecordDecoder::Lacking(const client::ReadRecord&
 host::Task<void> RecordDecoder::Fetch(schema::SchemaId id) {
   client::Outcome<FetchedSchema> fetched = co_await fetcher_.ById(id, subject_);
   if (fetched) {
-    if (const Uuid* guid = std::get_if<Uuid>(&id); guid != nullptr && fetched->is_ambiguous) {
-      Complain(Concat("warning: schemas with different references share the GUID ",
-                      schema::GuidText(*guid), ", and the one with the id ", fetched->id,
-                      " is assumed; if they are in several contexts, set "
-                      "confluent.schema.validation.context.name on the topic"));
-    } else if (fetched->is_ambiguous) {
-      Complain(Concat("warning: several contexts may have the id ", fetched->id,
-                      ", and the likeliest is assumed; set "
-                      "confluent.schema.validation.context.name on the topic"));
-    }
     schemas_[id] = *std::move(fetched);
     co_return;
   }

@@ -43,9 +43,7 @@ SchemaFetcher::Fetch SchemaFetcher::ById(schema::SchemaId id, std::string subjec
       co_await Ask<schemas::GetSchemaResponse>(cluster_, "Schemas/GetSchema", request);
   if (!found) co_return std::unexpected(found.error());
   const std::string context = found->context() == "." ? "" : ":" + found->context() + ":";
-  auto parsed = co_await Parse(found->id(), found->schema(), context, 0);
-  if (parsed) parsed->is_ambiguous = found->is_ambiguous();
-  co_return parsed;
+  co_return co_await Parse(found->id(), found->schema(), context, 0);
 }
 
 SchemaFetcher::Fetch SchemaFetcher::ByVersion(const std::string& topic, std::string subject,

@@ -18,8 +18,6 @@ namespace weir::cli {
 struct FetchedSchema {
   int32_t id = 0;
   schema::SchemaPtr schema;
-  // As GetSchemaResponse.is_ambiguous.
-  bool is_ambiguous = false;
 };
 
 class SchemaFetcher {
@@ -28,7 +26,8 @@ class SchemaFetcher {
 
   explicit SchemaFetcher(Cluster& cluster) : cluster_(cluster) {}
 
-  // `subject` selects the id's context, and may be empty.
+  // `subject` selects the id's context, and may be empty. It fails if a record of that subject may
+  // mean another schema.
   Fetch ById(schema::SchemaId id, std::string subject);
   // Version 0 is the latest.
   Fetch ByVersion(const std::string& topic, std::string subject, int32_t version);

@@ -224,9 +224,10 @@ void AddCreateOptions(CLI::App* verb, RouteOptions& options) {
       "    --rule big-orders='{\"value\": {\"total\": [{\"numeric\": [\">\", 1000]}]}}'");
   verb->add_option("--source", options.source, "The topic to read")->required()->check(NotEmpty());
   AddRuleOptions(verb, options.rules);
-  verb->add_option(
-          "--invalid-target", options.invalid_target,
-          "The topic for records whose value is not JSON; by default they are only counted")
+  verb->add_option("--invalid-target", options.invalid_target,
+                   "The topic for records that are not JSON or cannot be decoded. Without it, one "
+                   "that names a "
+                   "schema holds the route, and the others are only counted")
       ->check(NotEmpty());
   verb->add_flag("--from-beginning", options.from_beginning,
                  "Also route the records that the source already has");

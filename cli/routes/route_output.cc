@@ -62,6 +62,7 @@ Json LagOf(const admin::Route& route) {
 
 const char* VerdictOf(const admin::TestRouteResponse::Result& result) {
   if (result.too_large()) return "TOO_LARGE";
+  if (!result.hold_reason().empty()) return "HELD";
   if (result.invalid()) return "INVALID";
   return result.matched_rules().empty() ? "UNMATCHED" : "MATCHED";
 }

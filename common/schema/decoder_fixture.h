@@ -14,7 +14,7 @@ namespace weir::schema {
 class ReversingDecoder final : public FieldDecoder {
  public:
   // The payload of kReversed is its JSON backwards, and that of kHuge is left out for a MiB of it.
-  enum Id : char { kReversed = 1, kInvalid, kOverLimit, kDenied, kHuge, kUnknown };
+  enum Id : char { kReversed = 1, kInvalid, kOverLimit, kDenied, kHuge, kUnknown, kAmbiguous };
 
   static std::string Framed(Id id, std::string_view json = {}) {
     return std::string(4, '\0') + static_cast<char>(id) + std::string(json.rbegin(), json.rend());
@@ -34,6 +34,8 @@ class ReversingDecoder final : public FieldDecoder {
         return DecodedField{Status::kOverLimit, id, "AVRO", "", "it is too deep"};
       case kDenied:
         return DecodedField{Status::kDenied, id, "", "", "decoding needs READ"};
+      case kAmbiguous:
+        return DecodedField{Status::kUndecidable, id, "", "", "two schemas have this id", true};
       case kHuge:
         return DecodedField{Status::kDecoded, id, "AVRO", "[" + std::string(1 << 20, ' ') + "]"};
       default:
@@ -41,9 +43,13 @@ class ReversingDecoder final : public FieldDecoder {
     }
   }
 
+  bool HasSubject(Part /*part*/) const override { return has_subjects_; }
+
+  void AddSubjects() { has_subjects_ = true; }
   int calls() const { return calls_; }
 
  private:
+  bool has_subjects_ = false;
   int calls_ = 0;
 };
 

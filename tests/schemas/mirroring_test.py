@@ -77,11 +77,15 @@ class Mirroring(unittest.TestCase):
                     old.call(f"DELETE /subjects/{subject}?permanent={permanent}")
             old.register("parts", PART | {"size": size})
             reference = {"name": "Part", "subject": "parts", "version": 1}
-            old.register("orders-value", WHOLE, references=[reference])
+            # An import without a GUID gets Confluent's, which both of these schemas share.
+            old.call("PUT /mode/orders-value", {"mode": "IMPORT"})
+            old.register("orders-value", WHOLE, references=[reference], id=50 * size)
+            old.call("DELETE /mode/orders-value")
             source.run("weir", "produce", "orders", "--value-schema", given=f'["{"x" * size}"]')
 
         def shows(text):
-            self.assertIn(text, target.run("weir", "consume", "orders"))
+            # A record with a shared GUID is printed as bytes, which need not be UTF-8.
+            self.assertIn(text, target.run("sh", "-c", "weir consume orders | cat -v"))
 
         recreate(1)
         eventually(lambda: shows('["x"]'))
@@ -105,9 +109,10 @@ class Mirroring(unittest.TestCase):
         source.weir("topic", "create", "orders", "-p", "1")
         options = ["--source", node["kafka"], "--source-registry", node["schema_registry"]]
         target.weir("mirror", "create", "dr", *options, "--sync-interval", "2s")
-        target.weir("topic", "create", "out", "-p", "1")
-        rule = ["--from-beginning", "--rule", 'out={"value": {"n": [7]}}']
-        eventually(lambda: target.weir("route", "create", "r", "--source", "orders", *rule))
+        target.weir("topic", "create", "out", "broken", "-p", "1")
+        rule = ["--source", "orders", "--rule", 'out={"value": {"n": [7]}}']
+        lenient = ["--from-beginning", "--invalid-target", "broken"]
+        eventually(lambda: target.weir("route", "create", "first", *rule, *lenient))
         fields = [{"name": "n", "type": "int"}]
         for doc in "abc":
             order = {"type": "record", "name": "Order", "doc": doc, "fields": fields}
@@ -116,6 +121,8 @@ class Mirroring(unittest.TestCase):
             source.run("weir", "produce", "orders", "--value-schema", given='{"n": 7}')
         eventually(lambda: self.assertEqual(target.run("weir", "consume", "out").count(":7"), 3))
 
+        target.weir("route", "delete", "first", "-y")
+        target.weir("route", "create", "r", *rule)
         source.run("weir", "produce", "orders", given="\0\0\0\0\4lost")
         source.run("weir", "produce", "orders", "--value-schema", given='{"n": 7}')
         target.weir("mirror", "promote", "dr")

@@ -84,6 +84,10 @@ void PartitionRouter::Review() {
 }
 
 void PartitionRouter::UpdateSchemaView(Pipeline& pipeline, Offset unread) {
+  if (pipeline.awaits_context() &&
+      NameSchemaContext(checkpoint_, status_.schema_context, pipeline.position())) {
+    durability_ = Durability::kUnsent;
+  }
   if (FollowSchemaContext(checkpoint_, status_.schema_context, pipeline.position(), unread))
     durability_ = Durability::kUnsent;
   if (const auto& newer = pipeline.newer_view()) {

@@ -74,6 +74,11 @@ int64_t Pipeline::Lag() const {
                            source->readable().end(partition::Isolation::kCommitted) - position());
 }
 
+bool Pipeline::awaits_context() const {
+  const std::optional<Hold>& hold = outbox_.hold();
+  return hold && hold->is_ambiguous && hold->offset == position();
+}
+
 std::optional<Obstacle> Pipeline::obstacle() const {
   const Instant now = assignment_.Now();
   if (auto failure = retries_.Lasting(now)) return failure;
@@ -83,8 +88,8 @@ std::optional<Obstacle> Pipeline::obstacle() const {
         .reason = "the record at offset " + std::to_string(position().value()) +
                   " has an unknown schema id; " + *confirming_->doubt,
         .since = confirming_->read_at,
-        .next_step = "Bring the schema here, or count the record as invalid with weir route skip " +
-                     assignment_.route,
+        .next_step =
+            "Bring the schema here, or go on without it with weir route skip " + assignment_.route,
         .is_hold = true};
   }
   if (!behind_since_ || now - *behind_since_ < kStalledAfter) return std::nullopt;
@@ -99,10 +104,13 @@ Obstacle Pipeline::Describe(const Hold& hold, Instant since) const {
   const std::string record = "the record at offset " + std::to_string(hold.offset.value());
   const std::string skip = "go on without it with weir route skip " + assignment_.route;
   if (!hold.refused_by) {
-    return {.reason = "cannot match " + record + ": " + hold.reason,
-            .since = since,
-            .next_step = "Copy the record yourself if you need it, and " + skip,
-            .is_hold = true};
+    return {
+        .reason = "cannot match " + record + ": " + hold.reason,
+        .since = since,
+        .next_step = hold.is_ambiguous
+                         ? "Name the schema context of the source and of the targets, or " + skip
+                         : "Copy the record yourself if you need it, and " + skip,
+        .is_hold = true};
   }
   return {.reason = NameOf(*hold.refused_by) + " refuses " + record + ": " + hold.reason,
           .since = since,
@@ -129,6 +137,8 @@ bool Pipeline::WaitAtHold() {
   const Instant now = assignment_.Now();
   const auto& configs = assignment_.shard.peers->image().configs;
   retries_.Succeed();
+  // The source may have named its context before the route came up to this record.
+  if (awaits_context()) progressed_({});
   if (!waiting_) waiting_ = {now, kHoldRetryMin, now + kHoldRetryMin, configs};
   // The target's leader may learn of a new setting later, so the delay starts again.
   if (std::exchange(waiting_->configs, configs) != configs) {

@@ -30,7 +30,7 @@ class Pipeline {
   };
 
   // `assignment` outlives it. `progressed` gets what has been counted since its last call, and is
-  // also called when it has diverged or has a newer view.
+  // also called when it has diverged has a newer view or awaits a context.
   Pipeline(const Assignment& assignment, Outbox outbox,
            std::function<void(const Counts&)> progressed);
 
@@ -48,6 +48,8 @@ class Pipeline {
   };
   const std::optional<NewerView>& newer_view() const { return newer_view_; }
   Offset position() const { return outbox_.position(); }
+  // The record at its position may mean several schemas.
+  bool awaits_context() const;
   int64_t Lag() const;
   std::optional<Obstacle> obstacle() const;
 

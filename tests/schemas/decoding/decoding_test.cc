@@ -35,6 +35,7 @@ constexpr char kOrderSchema[] = R"({"type": "record", "name": "Order", "fields":
     {"name": "city", "type": "string"}, {"name": "total", "type": "int"}]})";
 constexpr char kSalarySchema[] = R"({"type": "record", "name": "Salary", "fields": [
     {"name": "employee", "type": "string"}, {"name": "bonus", "type": "int"}]})";
+constexpr char kContextSetting[] = "confluent.schema.validation.context.name";
 constexpr char kLargeOrders[] = R"({"value": {"total": [{"numeric": [">", 10]}]}})";
 
 // It fits both schemas. Avro's lengths and numbers below 64 are doubled, in one byte.
@@ -312,8 +313,35 @@ TEST_F(Decoding, ARouteDoesNotTakeANewIdOfAContextForAnOldOne) {
   Send("orders", {Order(id, "Lima", 40)});
   cluster_.world().RunFor(seconds(2));
   cluster_.world().network().HealAll();
+  AwaitRoute(
+      [](const v1::Route& route) { return route.stuck_reason().contains("several contexts"); });
+  Configure("cluster", {{kContextSetting, ".shop"}});
   AwaitRouted(2);
   EXPECT_THAT(Consume("large"), ElementsAre(Order(id, "Lima", 40)));
+}
+
+TEST_F(Decoding, NothingDecodesASharedIdUntilTheTopicNamesItsContext) {
+  const int32_t id = Register("orders-value", kSalarySchema);
+  ASSERT_EQ(Register(":.shop:orders-value", kOrderSchema), id);
+  Allow(Operation::kRead, Resource::Subject("*"));
+  CreateRoute();
+  Send("orders", {Order(id, "Lima", 40), Order(id, "Oslo", 5)});
+  AwaitRoute([](const v1::Route& route) { return route.next_step().contains("schema context"); });
+  const v1::DecodedField shown = Search("").records().at(0).decoded_value();
+  EXPECT_TRUE(shown.is_ambiguous());
+  EXPECT_THAT(shown.json(), IsEmpty());
+  EXPECT_THAT(Ask(v1::Routes::kTestRoute, "name: 'routes/large'").results().at(0).hold_reason(),
+              HasSubstr(kContextSetting));
+
+  // The route does not run while the context is named, so it has to find the record again.
+  Ask(v1::Routes::kPauseRoute, "name: 'routes/large'");
+  Configure("cluster", {{kContextSetting, ".shop"}});
+  ASSERT_TRUE(changes_.AwaitNodes());
+  Ask(v1::Routes::kResumeRoute, "name: 'routes/large'");
+  AwaitRouted(2);
+  EXPECT_THAT(Consume("large"), ElementsAre(Order(id, "Lima", 40)));
+  EXPECT_THAT(Consume("broken"), IsEmpty());
+  EXPECT_EQ(JsonFound("").at(0), R"({"city":"Lima","total":40})");
 }
 
 TEST_F(Decoding, ARoutesNextLeaderIgnoresASchemaThatItsPredecessorDidNotHave) {

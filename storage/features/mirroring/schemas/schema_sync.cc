@@ -230,9 +230,7 @@ host::Task<Answer<std::optional<WallTime>>> RegistrationTimeOf(const storage::Sh
                                                                v1::GetSchemaRequest request) {
   const auto found = co_await CallAsMirror(core, mirror, v1::Schemas::kGetSchema, request);
   if (!found) {
-    const ErrorCode code = found.error().code;
-    if (code == ErrorCode::kResourceNotFound || code == ErrorCode::kInvalidRequest)
-      co_return std::nullopt;
+    if (found.error().code == ErrorCode::kResourceNotFound) co_return std::nullopt;
     co_return std::unexpected(found.error());
   }
   v1::ListSchemaVersionsRequest list;

@@ -86,14 +86,16 @@ Answer<v1::TestRouteResponse> TryRules(const metadata::Route& route, pattern::Js
   const auto version = static_cast<pattern::Version>(route.pattern_version);
   const auto rules = pattern::RuleSet::Compile(patterns, version);
   if (!rules) return Refuse(ErrorCode::kInvalidRequest, rules.error().ToString());
-  route::RecordMatcher matcher(*rules, version);
+  route::RecordMatcher matcher(*rules, version, !route.invalid_target.empty());
   for (const v1::Record& record : records) {
     v1::TestRouteResponse::Result& result = *response.add_results();
     result.set_too_large(IsTruncated(record));
     const records::Record view = ViewOf(record);
     schema::DecodedRecord decoded(view, result.too_large() ? nullptr : decoder);
     if (!result.too_large()) {
-      const pattern::Match& match = matcher.Evaluate(view, decoded, json).match;
+      const auto verdict = matcher.Evaluate(view, decoded, json);
+      const pattern::Match& match = verdict.match;
+      if (!verdict.hold_reason.empty()) result.set_hold_reason("it " + verdict.hold_reason);
       result.mutable_matched_rules()->Add(match.rules.begin(), match.rules.end());
       result.set_invalid(match.is_invalid);
     }

@@ -123,6 +123,12 @@ bool AcceptAllJson(Checkpoint& checkpoint, Offset log_end) {
   return true;
 }
 
+bool NameSchemaContext(Checkpoint& checkpoint, const std::string& context, Offset held) {
+  if (context.empty() || !checkpoint.schemas().context().empty()) return false;
+  checkpoint.mutable_schemas()->set_context_end(held.value());
+  return true;
+}
+
 bool FollowSchemaContext(Checkpoint& checkpoint, const std::string& context, Offset position,
                          Offset log_end) {
   const bool was_ending = checkpoint.schemas().has_context_end();

@@ -53,6 +53,10 @@ bool UpdateLayouts(Checkpoint& checkpoint, std::span<const Target> targets, Offs
 // leader has reached. Returns whether the checkpoint must be stored before anything more is sent.
 bool AcceptAllJson(Checkpoint& checkpoint, Offset log_end);
 
+// The route is held at a record that may mean several schemas, so the first context that the source
+// names begins there. Call FollowSchemaContext next. Returns whether the checkpoint has changed.
+bool NameSchemaContext(Checkpoint& checkpoint, const std::string& context, Offset held);
+
 // Lets the route decode in `context` from `log_end` on, once `position` has come that far. Returns
 // whether the checkpoint must be stored before anything more is sent.
 bool FollowSchemaContext(Checkpoint& checkpoint, const std::string& context, Offset position,

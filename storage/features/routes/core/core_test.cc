@@ -14,6 +14,7 @@
 #include "common/records/routed_batch.h"
 #include "common/schema/decoder_fixture.h"
 #include "storage/features/routes/core/outbox.h"
+#include "storage/features/routes/core/record_matcher.h"
 
 namespace weir::route {
 namespace {
@@ -149,10 +150,48 @@ TEST_F(DecodingRoute, HoldsAtWhatItMayNotOrCannotDecode) {
 
   invalid_target_ = "";
   const Selection too_large =
-      SelectAt(pattern::Version::kSchemas,
-               {Decoder::Framed(Decoder::kInvalid), Decoder::Framed(Decoder::kOverLimit)});
+      SelectAt(pattern::Version::kSchemas, {"{", Decoder::Framed(Decoder::kOverLimit)});
   EXPECT_EQ(too_large.end, Offset(1));
   EXPECT_THAT(too_large.hold.value_or(Hold()).reason, testing::HasSubstr("exceeds the limits"));
+}
+
+TEST_F(DecodingRoute, NeverDropsAValueThatNamesASchemaAndIsNotDecoded) {
+  invalid_target_ = "";
+  for (const Decoder::Id id : {Decoder::kInvalid, Decoder::kUnknown, Decoder::kAmbiguous}) {
+    const Selection selection =
+        SelectAt(pattern::Version::kTaggedUnions, {kind_a_, Decoder::Framed(id), kind_a_});
+    EXPECT_EQ(selection.end, Offset(1)) << int{id};
+    EXPECT_THAT(selection.hold.value_or(Hold()).reason, testing::HasSubstr("cannot be decoded"));
+  }
+}
+
+TEST_F(DecodingRoute, HoldsAtAnAmbiguousSchemaDespiteAnInvalidTarget) {
+  const Selection selection =
+      SelectAt(pattern::Version::kTaggedUnions, {Decoder::Framed(Decoder::kAmbiguous)});
+  EXPECT_THAT(selection.copies, IsEmpty());
+  EXPECT_TRUE(selection.hold.value_or(Hold()).is_ambiguous);
+}
+
+TEST_F(DecodingRoute, TakesAKeyForBinaryOnlyIfTheTopicHasNoSubjectForKeys) {
+  const auto rules = pattern::RuleSet::Compile(
+      std::vector<std::string>{R"({"key": {"shop": ["eu"]}})"}, pattern::Version::kTaggedUnions);
+  const auto outcome = [&](Decoder::Id id, bool has_invalid_target) {
+    const std::string key = Decoder::Framed(id);
+    const records::Record record{.key = key};
+    schema::DecodedRecord decoded(record, &decoder_);
+    RecordMatcher matcher(rules.value(), pattern::Version::kTaggedUnions, has_invalid_target);
+    const auto verdict = matcher.Evaluate(record, decoded, pattern::JsonSupport::kAll);
+    if (!verdict.hold_reason.empty()) return "held";
+    return verdict.match.is_invalid ? "invalid" : "bytes";
+  };
+  EXPECT_STREQ(outcome(Decoder::kInvalid, false), "bytes");
+  EXPECT_STREQ(outcome(Decoder::kUnknown, false), "bytes");
+  EXPECT_STREQ(outcome(Decoder::kOverLimit, false), "held");
+  decoder_.AddSubjects();
+  for (const Decoder::Id id : {Decoder::kInvalid, Decoder::kUnknown}) {
+    EXPECT_STREQ(outcome(id, false), "held");
+    EXPECT_STREQ(outcome(id, true), "invalid");
+  }
 }
 
 TEST_F(DecodingRoute, CountsTheJsonAgainstTheSizeOfARun) {

@@ -3,6 +3,8 @@
 // route itself and TestRoute share it. Pure.
 #pragma once
 
+#include <string>
+
 #include "common/pattern/rule_set.h"
 #include "common/schema/decoded_record.h"
 
@@ -20,14 +22,13 @@ class RecordMatcher {
  public:
   struct Verdict {
     const pattern::Match& match;
-    // A schema that the patterns need and the reader may not read. `match` then treats the value as
-    // invalid, and the key as bytes.
-    const schema::DecodedField* denied = nullptr;
-    // The value may be valid, but cannot be decoded.
-    const schema::DecodedField* undecidable = nullptr;
+    // Why the route must not pass the record, as a clause after "it". Empty if it may.
+    std::string hold_reason = {};
+    // Naming the source's schema context may end the hold.
+    bool is_ambiguous = false;
   };
 
-  RecordMatcher(const pattern::RuleSet& rules, pattern::Version version);
+  RecordMatcher(const pattern::RuleSet& rules, pattern::Version version, bool has_invalid_target);
 
   // The result is valid until the next call, and as long as `decoded`.
   Verdict Evaluate(const records::Record& record, schema::DecodedRecord& decoded,
@@ -37,7 +38,8 @@ class RecordMatcher {
   pattern::Matcher matcher_;
   const bool decodes_key_;
   const bool decodes_value_;
-  pattern::Match over_limit_;
+  const bool has_invalid_target_;
+  pattern::Match invalid_;
 };
 
 }  // namespace weir::route

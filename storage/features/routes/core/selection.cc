@@ -68,7 +68,7 @@ class Selector {
         run_(run),
         bytes_max_(bytes_max),
         decoder_(decoder),
-        matcher_(plan.rules, plan.version),
+        matcher_(plan.rules, plan.version, plan.invalid_target.has_value()),
         by_target_(static_cast<size_t>(checkpoint.layouts_size())) {}
 
   // Returns the offset at which it stopped, if it did.
@@ -86,7 +86,7 @@ class Selector {
   std::string_view BodyOf(RecordScanner& scanner, size_t bytes);
   // These two return false if the route must stop at `record_`.
   bool AddRecord(std::string_view body);
-  bool SkipOrHold(std::string_view why);
+  bool SkipOrHold(std::string_view why, bool is_ambiguous = false);
   void AddCopy(size_t target, const SelectedRecord& selected);
   std::optional<Offset> AddUnreadable(Offset from, Offset end);
   bool MaySkip() const;
@@ -149,12 +149,13 @@ bool Selector::MaySkip() const {
          header_.leader_epoch <= run_.skip->leader_epoch;
 }
 
-bool Selector::SkipOrHold(std::string_view why) {
+bool Selector::SkipOrHold(std::string_view why, bool is_ambiguous) {
   if (MaySkip()) {
     counts_.set_rejected(counts_.rejected() + 1);
     return true;
   }
-  hold_ = Hold{.offset = record_.offset, .reason = "it " + std::string(why)};
+  hold_ = Hold{
+      .offset = record_.offset, .reason = "it " + std::string(why), .is_ambiguous = is_ambiguous};
   return false;
 }
 
@@ -178,7 +179,8 @@ bool Selector::AddRecord(std::string_view body) {
   const int64_t misses = decoder_ != nullptr ? decoder_->miss_count() : 0;
   const int64_t foreign_misses = decoder_ != nullptr ? decoder_->foreign_miss_count() : 0;
   schema::DecodedRecord decoded(record_, decoder_);
-  const auto [match, denied, undecidable] = matcher_.Evaluate(record_, decoded, JsonSupport());
+  const auto [match, hold_reason, is_ambiguous] =
+      matcher_.Evaluate(record_, decoded, JsonSupport());
   scanned_bytes_ += decoded.cost_bytes();
   needs_schemas_ = decoder_ != nullptr && decoder_->miss_count() > misses &&
                    record_.offset.value() >= checkpoint_.schemas().confirmed_end();
@@ -187,18 +189,7 @@ bool Selector::AddRecord(std::string_view body) {
                    !MaySkip();
   needs_schemas_ |= awaits_import_;
   if (needs_schemas_) return false;
-  // As an invalid record, its target would depend on when each node learns of an ACL.
-  if (denied != nullptr) {
-    return SkipOrHold("has the schema " + std::to_string(denied->schema_id) +
-                      ", and the route's owner needs READ on a subject that has it");
-  }
-  if (undecidable != nullptr && !plan_.invalid_target) {
-    return SkipOrHold("cannot be decoded, and the route has no invalid target: " +
-                      undecidable->error);
-  }
-  if (match.exceeds_limit && !plan_.invalid_target) {
-    return SkipOrHold("exceeds the limits of matching, and the route has no invalid target");
-  }
+  if (!hold_reason.empty()) return SkipOrHold(hold_reason, is_ambiguous);
   if (match.is_invalid) {
     counts_.set_invalid(counts_.invalid() + 1);
   } else if (match.rules.empty()) {

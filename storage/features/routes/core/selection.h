@@ -46,6 +46,8 @@ struct Hold {
   std::string reason;
   // Nothing if the route cannot match the record.
   std::optional<PartitionId> refused_by = std::nullopt;
+  // The record may mean several schemas.
+  bool is_ambiguous = false;
 };
 
 struct Selection {

@@ -75,13 +75,14 @@ Call<v1::GetSchemaResponse> ReadSchema(const Registry& registry, const SubjectAc
                                        const v1::GetSchemaRequest& request) {
   const Outcome<SchemaKey> key = FindSchema(registry.state(), request);
   if (!key) co_return std::unexpected(key.error());
-  const ContextDoubt doubt = request.guid().empty()
-                                 ? DoubtAbout(registry.state(), *key, request.subject())
-                                 : DoubtAboutGuid(registry.state(), *key, request.subject());
-  if (doubt == ContextDoubt::kElsewhere && request.strict_context())
-    co_return Missing(Code::kInvalidSubject,
-                      "schema " + std::to_string(key->id) + ": " + kElsewhereReason);
   const node::v1::StoredSchema& stored = StoredAt(registry.state(), *key);
+  const schema::SchemaId id =
+      request.guid().empty() ? schema::SchemaId(key->id) : Digest::Of(stored.guid()).bits;
+  const ContextDoubt doubt = DoubtAbout(registry.state(), id, *key, request.subject());
+  if (const auto why = WhyNotDecoded(doubt); why && request.strict_context()) {
+    const std::string name = request.guid().empty() ? std::to_string(key->id) : request.guid();
+    co_return Missing(Code::kInvalidSubject, "schema " + name + ": " + std::string(*why));
+  }
   v1::GetSchemaResponse response;
   response.set_id(key->id);
   response.set_is_ambiguous(doubt != ContextDoubt::kNone);

@@ -3,6 +3,7 @@
 
 #include "common/schema/parse.h"
 #include "storage/features/schemas/core/queries.h"
+#include "storage/features/schemas/core/subject.h"
 
 namespace weir::registry {
 namespace {
@@ -54,8 +55,10 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
     return std::nullopt;
   }
   const int32_t id = found->id;
-  if (found->doubt == ContextDoubt::kElsewhere)
-    return DecodedField{.status = kUndecidable, .schema_id = id, .error = kElsewhereReason};
+  if (const auto why = WhyNotDecoded(found->doubt)) {
+    return DecodedField{
+        .status = kUndecidable, .schema_id = id, .error = std::string(*why), .is_ambiguous = true};
+  }
   if (!found->schema) {
     return DecodedField{
         .status = kUndecidable,
@@ -71,11 +74,7 @@ std::optional<DecodedField> SnapshotDecoder::Decode(const schema::Frame& frame, 
   }
   const std::string_view type = schema::NameOf(by->format());
   auto json = JsonOf(frame, *by, style_);
-  if (json)
-    return DecodedField{.schema_id = id,
-                        .type = type,
-                        .json = *std::move(json),
-                        .is_ambiguous = found->doubt != ContextDoubt::kNone};
+  if (json) return DecodedField{.schema_id = id, .type = type, .json = *std::move(json)};
   return DecodedField{.status = json.error().is_over_limit    ? kOverLimit
                                 : json.error().is_undecidable ? kUndecidable
                                                               : kInvalid,
@@ -89,8 +88,11 @@ bool SnapshotDecoder::MayBeForeign(const schema::SchemaId& id, schema::Part part
   const int32_t* number = std::get_if<int32_t>(&id);
   if (number == nullptr) return true;
   // Many keys are serialized longs, which begin like an id.
-  const std::string& subject = subjects_[std::to_underlying(part)];
-  return *number > 0 && (part == schema::Part::kValue || registry::HasSubject(state_, subject));
+  return *number > 0 && (part == schema::Part::kValue || HasSubject(part));
+}
+
+bool SnapshotDecoder::HasSubject(schema::Part part) const {
+  return registry::HasSubject(state_, Canonical(subjects_[std::to_underlying(part)], ""));
 }
 
 const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, schema::Part part) {
@@ -102,12 +104,9 @@ const SnapshotDecoder::Found* SnapshotDecoder::Find(const schema::SchemaId& id, 
   if (found_.size() == kFoundSchemasMax) found_.clear();
   Found& found = found_[{part, id}];
   found.id = key->id;
-  const ContextDoubt doubt = std::holds_alternative<int32_t>(id)
-                                 ? DoubtAbout(state_, *key, subject)
-                                 : DoubtAboutGuid(state_, *key, subject);
-  // A route does not doubt, or a registration in any other context could change what it copies.
-  if (style_ == schema::JsonStyle::kExact) found.doubt = doubt;
-  found.is_outdated = key != FindSchema(state_, id, subject) || doubt == ContextDoubt::kElsewhere;
+  found.doubt = DoubtAbout(state_, id, *key, subject);
+  found.is_outdated =
+      key != FindSchema(state_, id, subject) || found.doubt == ContextDoubt::kElsewhere;
   if (!denied_.contains(*key)) found.schema = parsed_.Get(state_, *key);
   return &found;
 }

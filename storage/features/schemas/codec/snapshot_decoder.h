@@ -36,6 +36,7 @@ class SnapshotDecoder final : public schema::FieldDecoder {
   const std::set<SchemaKey>& named() const { return named_; }
   int64_t miss_count() const override { return miss_count_; }
   int64_t foreign_miss_count() const override { return foreign_miss_count_; }
+  bool HasSubject(schema::Part part) const override;
 
  private:
   struct Found {

@@ -60,7 +60,7 @@ std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid,
                                     const SubjectParts& subject, int64_t until_ms) {
   std::vector<SchemaKey> keys = SchemasWithGuid(state, guid);
   std::erase_if(keys, [&](const SchemaKey& key) { return !WasUnder(state, key, "", until_ms); });
-  // A GUID covers only the names of references, so different schemas can share it.
+  // Confluent's GUID covers only the names of references, so different schemas can share it.
   const auto is_elsewhere = [&](const SchemaKey& key) { return key.context != subject.context; };
   const auto has_references = [&](const SchemaKey& key) {
     return StoredAt(state, key).schema().references_size() > 0;
@@ -74,28 +74,31 @@ std::optional<SchemaKey> FindByGuid(const State& state, const Uuid& guid,
   return keys.empty() ? std::nullopt : std::optional(keys.front());
 }
 
-// Equal references can name different schemas: in another context, or after a replacement.
-bool ReadAlike(const State& state, const SchemaKey& first, const SchemaKey& second) {
-  std::set<std::pair<SchemaKey, SchemaKey>> seen;
-  for (std::vector open = {std::pair(first, second)}; !open.empty();) {
-    const auto [a, b] = open.back();
-    open.pop_back();
-    if (a == b || !seen.emplace(a, b).second) continue;
-    const auto& left = StoredAt(state, a);
-    const auto& right = StoredAt(state, b);
-    if (left.guid() != right.guid() && !AreIdentical(left, right)) return false;
-    const auto& others = right.schema().references();
-    for (const auto& reference : left.schema().references()) {
-      const auto other =
-          std::ranges::find(others, reference.name(), &admin::v1::SchemaReference::name);
-      if (other == others.end()) return false;
-      const auto from_left = Referenced(state, reference, a.context);
-      const auto from_right = Referenced(state, *other, b.context);
-      if (!from_left || !from_right) return false;
-      open.emplace_back(*from_left, *from_right);
-    }
+ContextDoubt DoubtAboutGuid(const State& state, const SchemaKey& key, std::string_view subject) {
+  const bool is_qualified = PartsOf(subject).is_qualified;
+  for (const SchemaKey& rival : Linked(state.by_guid, Digest::Of(StoredAt(state, key).guid()))) {
+    if ((!is_qualified || rival.context == key.context) && !ReadAlike(state, rival, key))
+      return ContextDoubt::kSharedGuid;
   }
-  return true;
+  return ContextDoubt::kNone;
+}
+
+ContextDoubt DoubtAboutId(const State& state, const SchemaKey& key, std::string_view subject) {
+  ContextDoubt doubt = ContextDoubt::kNone;
+  if (state.next_ids.size() < 2 || subject.empty() || PartsOf(subject).is_qualified) return doubt;
+  const bool is_own = BelongsTo(state, key, subject, INT64_MAX);
+  const bool is_here = is_own || HasSubject(state, std::string(subject));
+  // The topic's first schema may be in another context, and not have arrived.
+  if (!is_here) doubt = ContextDoubt::kUnproven;
+  for (const auto& [context, next_id] : state.next_ids) {
+    if (context == key.context) continue;
+    const bool is_there = HasSubject(state, Canonical(subject, context));
+    if (is_there && !is_here) return ContextDoubt::kElsewhere;
+    const SchemaKey rival{context, key.id};
+    if (!state.schemas.Contains(rival) || ReadAlike(state, rival, key)) continue;
+    if (!is_own || is_there || context.empty()) doubt = ContextDoubt::kSharedId;
+  }
+  return doubt;
 }
 
 }  // namespace
@@ -157,33 +160,55 @@ std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& 
   return WasUnder(state, named, "", until_ms) ? std::optional(named) : std::nullopt;
 }
 
-ContextDoubt DoubtAboutGuid(const State& state, const SchemaKey& key, std::string_view subject) {
-  const node::v1::StoredSchema& stored = StoredAt(state, key);
-  if (stored.schema().references().empty()) return ContextDoubt::kNone;
-  const bool is_qualified = PartsOf(subject).is_qualified;
-  for (const SchemaKey& rival : Linked(state.by_guid, Digest::Of(stored.guid()))) {
-    if ((!is_qualified || rival.context == key.context) && !ReadAlike(state, rival, key))
-      return ContextDoubt::kAmbiguous;
-  }
-  return ContextDoubt::kNone;
+ContextDoubt DoubtAbout(const State& state, const schema::SchemaId& id, const SchemaKey& key,
+                        std::string_view subject) {
+  return std::holds_alternative<Uuid>(id) ? DoubtAboutGuid(state, key, subject)
+                                          : DoubtAboutId(state, key, subject);
 }
 
-ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject) {
-  ContextDoubt doubt = ContextDoubt::kNone;
-  if (state.next_ids.size() < 2 || subject.empty() || PartsOf(subject).is_qualified) return doubt;
-  const bool is_own = BelongsTo(state, key, subject, INT64_MAX);
-  const bool is_here = is_own || HasSubject(state, std::string(subject));
-  // The topic's first schema may be in another context, and not have arrived.
-  if (!is_here) doubt = ContextDoubt::kAmbiguous;
-  for (const auto& [context, next_id] : state.next_ids) {
-    if (context == key.context) continue;
-    const bool is_there = HasSubject(state, Canonical(subject, context));
-    if (is_there && !is_here) return ContextDoubt::kElsewhere;
-    const SchemaKey rival{context, key.id};
-    if (!state.schemas.Contains(rival) || ReadAlike(state, rival, key)) continue;
-    if (!is_own || is_there || context.empty()) doubt = ContextDoubt::kAmbiguous;
+std::optional<std::string_view> WhyNotDecoded(ContextDoubt doubt) {
+  switch (doubt) {
+    case ContextDoubt::kNone:
+    case ContextDoubt::kUnproven:
+      break;
+    case ContextDoubt::kSharedId:
+      return "several contexts have different schemas with this id; set "
+             "confluent.schema.validation.context.name on the topic, to . for the default context";
+    case ContextDoubt::kSharedGuid:
+      return "different schemas share the GUID; if they are in several contexts, set "
+             "confluent.schema.validation.context.name on the topic, to . for the default context";
+    case ContextDoubt::kElsewhere:
+      return "the topic's subject is in a context that lacks this id; if the default context is "
+             "meant, set confluent.schema.validation.context.name=. on the topic";
   }
-  return doubt;
+  return std::nullopt;
+}
+
+// Equal references can name different schemas: in another context, or after a replacement.
+bool ReadAlike(const State& state, const SchemaKey& first, const SchemaKey& second) {
+  std::set<std::pair<SchemaKey, SchemaKey>> seen;
+  for (std::vector open = {std::pair(first, second)}; !open.empty();) {
+    const auto [a, b] = open.back();
+    open.pop_back();
+    if (a == b || !seen.emplace(a, b).second) continue;
+    const auto& left = StoredAt(state, a);
+    const auto& right = StoredAt(state, b);
+    const bool has_same_text = left.schema().type() == right.schema().type() &&
+                               left.schema().text() == right.schema().text();
+    if (!has_same_text && left.fingerprint() != right.fingerprint()) return false;
+    const auto& others = right.schema().references();
+    if (left.schema().references_size() != others.size()) return false;
+    for (const auto& reference : left.schema().references()) {
+      const auto other =
+          std::ranges::find(others, reference.name(), &admin::v1::SchemaReference::name);
+      if (other == others.end()) return false;
+      const auto from_left = Referenced(state, reference, a.context);
+      const auto from_right = Referenced(state, *other, b.context);
+      if (!from_left || !from_right) return false;
+      open.emplace_back(*from_left, *from_right);
+    }
+  }
+  return true;
 }
 
 Outcome<void> CheckReadsBack(const State& state, const std::string& topic,

@@ -38,20 +38,24 @@ std::unexpected<Rejection> SubjectNotFound(std::string_view subject);
 // in any spelling. Versions from after `until_ms` do not count.
 std::optional<SchemaKey> FindSchema(const State& state, const schema::SchemaId& id,
                                     std::string_view subject, int64_t until_ms = INT64_MAX);
-// How far the result of FindSchema for an id can be trusted to decode a record of that subject.
+// How far the result of FindSchema can be trusted to decode a record of that subject.
 enum class ContextDoubt : uint8_t {
   kNone,
-  // Another schema has the id too, and may be the one that is meant.
-  kAmbiguous,
+  // No other schema can be meant, unless one has yet to arrive in another context.
+  kUnproven,
+  // Another schema has the id or the GUID too, and may be the one that is meant.
+  kSharedId,
+  kSharedGuid,
   // The subject exists only in other contexts, which lack the id.
   kElsewhere,
 };
-inline constexpr char kElsewhereReason[] =
-    "the topic's subject is in a context that lacks this id; if the default context is meant, set "
-    "confluent.schema.validation.context.name=. on the topic";
-ContextDoubt DoubtAbout(const State& state, const SchemaKey& key, std::string_view subject);
-// The same for a GUID, which schemas share if they differ only in what their references name.
-ContextDoubt DoubtAboutGuid(const State& state, const SchemaKey& key, std::string_view subject);
+// `key` is what FindSchema has found for `id`.
+ContextDoubt DoubtAbout(const State& state, const schema::SchemaId& id, const SchemaKey& key,
+                        std::string_view subject);
+// With its cure. Nothing if the record may be decoded despite the doubt.
+std::optional<std::string_view> WhyNotDecoded(ContextDoubt doubt);
+// Whether both schemas give every record the same meaning.
+bool ReadAlike(const State& state, const SchemaKey& first, const SchemaKey& second);
 // Rejects a version whose id a topic that names no context would read as another schema.
 Outcome<void> CheckReadsBack(const State& state, const std::string& topic,
                              const FoundVersion& chosen);

@@ -120,6 +120,19 @@ TEST_F(BatchChecking, FindsTheSubjectInAContextOrBehindAnAlias) {
   EXPECT_THAT(Errors({{With(kOfPayments)}}), IsEmpty());
 }
 
+TEST_F(BatchChecking, ChecksNoPayloadWithASchemaThatMayNotBeItsOwn) {
+  Store(kAvro, admin::v1::Schema::TYPE_AVRO, R"("long")", ".team");
+  AddVersion(":.team:orders-value", 1, kAvro);
+  const std::vector<Input> by_id_and_guid = {{With(kAvro)}, {std::string(18, kAvro)}};
+  EXPECT_THAT(Errors(by_id_and_guid), IsEmpty());
+  rules_.checks_payloads = true;
+  EXPECT_THAT(Errors(by_id_and_guid),
+              ElementsAre(Pair(0, HasSubstr("different schemas of the topic have the id 1")),
+                          Pair(1, HasSubstr("context.name"))));
+  rules_.context = ":.team:";
+  EXPECT_THAT(Errors(by_id_and_guid), IsEmpty());
+}
+
 TEST_F(BatchChecking, TakesALargeBatchInSlicesWhateverItsCompression) {
   rules_.checks_payloads = true;
   std::vector<Input> inputs(20, {With(kJson, '"' + std::string(100'000, 'x') + '"')});

@@ -41,6 +41,13 @@ Resolution NotRegistered(std::string reason, std::string cure) {
   return resolution;
 }
 
+Resolution Ambiguous(const schema::SchemaId& id, const SchemaKey& one, const SchemaKey& other) {
+  return Invalid("different schemas of the topic have " + IdText(id),
+                 one.context == other.context
+                     ? "name the schema by its id, or register a new version of it"
+                     : "set confluent.schema.validation.context.name on the topic");
+}
+
 std::string StrategySetting(schema::Part part) {
   return "confluent." + PartName(part) + ".subject.name.strategy";
 }
@@ -115,13 +122,25 @@ Resolution ResolveAs(const SchemaClaim& claim, const SchemaKey& key, const Sourc
 Resolution ResolveAnew(const SchemaClaim& claim, const Sources& sources) {
   const std::string& context = sources.rules.context;
   std::optional<Resolution> first;
+  std::optional<Resolution> accepted;
   bool lacks_indexes = false;
   for (const SchemaKey& key : SchemasWith(sources.state, claim.id)) {
     if (!context.empty() && key.context != PartsOf(context).context) continue;
     Resolution resolution = ResolveAs(claim, key, sources);
-    if (!resolution.problem) return resolution;
     lacks_indexes = lacks_indexes || resolution.lacks_indexes;
-    if (!first) first = std::move(resolution);
+    if (resolution.problem) {
+      if (!first) first = std::move(resolution);
+    } else if (!sources.rules.checks_payloads) {
+      return resolution;
+    } else if (!accepted) {
+      accepted = std::move(resolution);
+    } else if (!ReadAlike(sources.state, accepted->key, key)) {
+      return Ambiguous(claim.id, accepted->key, key);
+    }
+  }
+  if (accepted) {
+    accepted->lacks_indexes = lacks_indexes;
+    return *std::move(accepted);
   }
   if (!first) {
     return NotRegistered("no schema has " + IdText(claim.id) +

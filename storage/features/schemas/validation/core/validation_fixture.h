@@ -48,6 +48,7 @@ class ValidationCore : public testing::Test {
     node::v1::StoredSchema stored;
     stored.mutable_schema()->set_type(type);
     stored.mutable_schema()->set_text(text);
+    stored.set_fingerprint(text);
     stored.set_guid(std::string(16, static_cast<char>(id)));
     EXPECT_TRUE(Apply(SchemaRecord({context, id}, &stored), state_));
     EXPECT_TRUE(Apply(NextIdRecord(context, id + 1), state_));
