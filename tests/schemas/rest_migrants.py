@@ -158,17 +158,42 @@ class Migrants(unittest.TestCase):
         outer = body({"type": "array", "items": "Inner"}, references=uses)
         for context, field in (("", "views"), (":.twin:", "cents")):
             self.post(f"{context}twin-inner", body(record("Inner", field)))
-            guid = self.post(f"{context}twin-outer", outer)["guid"]
+            guid = self.import_one(f"{context}twin-outer", 908, outer)["guid"]
         found = self.registry.call(f"GET /contexts/.twin/schemas/guids/{guid}?format=resolved")
         self.assertIn("cents", found["schema"])
         self.assertEqual(self.registry.error(f"GET /contexts/.none/schemas/guids/{guid}")[0], 40403)
         self.cluster.weir("topic", "create", "twins", "-p", "1")
-        self.assertIn("share the GUID", self.send_with_guid("twins", guid, b"\2\x0e\0"))
+        printed = self.send_with_guid("twins", guid, b"\2\x0e\0")
+        self.assertIn("share the GUID", printed)
+        self.assertNotIn(":7}", printed)
         self.post(":.twin:twin-value", outer)
         self.create("twin", "confluent.schema.validation.context.name=.twin")
         printed = self.send_with_guid("twin", guid, b"\2\x0e\0")
         self.assertIn('[{"cents":7}]', printed)
-        self.assertNotIn("warning", printed)
+        self.assertNotIn("as bytes", printed)
+
+    def test_a_guid_covers_all_that_a_schema_references(self):
+        def register(context, field):
+            self.post(f"{context}deep-0", body(record("Inner", field)))
+            for level, name in enumerate(("Inner", "Middle")):
+                uses = [{"name": name, "subject": f"deep-{level}", "version": 1}]
+                fields = [{"name": "part", "type": name}]
+                outer = {"type": "record", "name": ("Middle", "Outer")[level], "fields": fields}
+                entry = self.post(f"{context}deep-{level + 1}", body(outer, references=uses))
+            return entry
+
+        first = register("", "views")
+        self.assertEqual(register(":.alike:", "views")["guid"], first["guid"])
+        self.assertNotEqual(register(":.unlike:", "cents")["guid"], first["guid"])
+        for level in (2, 1, 0):
+            for permanent in ("false", "true"):
+                self.registry.call(f"DELETE /subjects/deep-{level}?permanent={permanent}")
+        self.assertNotEqual(register("", "cents")["guid"], first["guid"])
+
+    def test_an_import_keeps_the_guid_of_its_source(self):
+        guid = "8c1a3b52-0f6e-4d27-9b10-5e7a2c4d6f80"
+        self.assertEqual(self.import_one("kept", 909, body("double", guid=guid))["guid"], guid)
+        self.assertNotEqual(self.post("chosen", body("float", guid=guid))["guid"], guid)
 
     def test_twins_are_doubted_only_if_their_references_differ(self):
         uses = [{"name": "Inner", "subject": "pair-inner", "version": 1}]
@@ -178,7 +203,7 @@ class Migrants(unittest.TestCase):
             self.post(f"{context}pair-inner", body(record("Inner", field)))
             guid = self.import_one(f"{context}pair-value", 907, outer)["guid"]
             for printed in self.send("pair", 907, b"\0"), self.send_with_guid("pair", guid, b"\0"):
-                self.assertEqual("warning" in printed, field == "cents", printed)
+                self.assertEqual("as bytes" in printed, field == "cents", printed)
 
     def test_no_context_is_guessed_in_silence(self):
         self.import_one("clicks", 905, body(record("Click", "views")))

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "common/schema/framing.h"
 #include "common/schema/limits.h"
 
 namespace weir::schema {
@@ -85,6 +86,7 @@ admin::v1::RegisterSchemaRequest RegistrationOf(const SubjectVersion& key,
   request.set_subject(key.subject);
   request.set_version(key.version);
   request.set_id(wanted.id());
+  if (ParseGuid(wanted.guid())) request.set_guid(wanted.guid());
   *request.mutable_schema() = wanted.schema();
   request.set_force(true);
   return request;

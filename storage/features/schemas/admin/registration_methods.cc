@@ -58,6 +58,8 @@ Call<Candidate> PrepareOffer(Offer offer, State state, TextForm form,
     if (!candidate || form >= TextForm::kVerbatim) return candidate;
     version ? SetVersionProperty(state, subject, *version, *candidate)
             : MatchVersionProperty(state, subject, *candidate);
+    candidate->stored.set_guid(
+        UniqueGuidOf(state, PartsOf(subject).context, candidate->stored.schema()));
     return candidate;
   };
   co_return co_await offer.registry->Compute(std::move(prepare));
@@ -105,6 +107,19 @@ TextForm FormOf(const v1::RegisterSchemaRequest& request, const Settings& settin
   return request.normalize() || settings.normalize() ? TextForm::kNormalized : TextForm::kPrinted;
 }
 
+// Records that come with an imported schema may name it by its GUID.
+Outcome<void> KeepSourceGuid(const v1::RegisterSchemaRequest& request, Candidate& candidate) {
+  if (!request.has_id() || request.guid().empty()) return {};
+  const std::optional<Uuid> guid = schema::ParseGuid(request.guid());
+  if (!guid) {
+    return Reject(
+        Code::kInvalidSchema,
+        "a GUID is like 8c1a3b52-0f6e-4d27-9b10-5e7a2c4d6f80, not " + Quoted(request.guid()));
+  }
+  candidate.stored.set_guid(guid->ToBytes());
+  return {};
+}
+
 Command CommandOf(const Offer& offer, const v1::RegisterSchemaRequest& request, const State& state,
                   const Candidate& candidate) {
   Command command;
@@ -141,8 +156,9 @@ Call<std::optional<v1::RegisterSchemaResponse>> TryToRegister(
     Offer offer, const v1::RegisterSchemaRequest& request, Instant deadline) {
   const State state = offer.registry->state();
   const TextForm form = FormOf(request, EffectiveSettings(state, offer.subject));
-  const Outcome<Candidate> candidate = co_await PrepareOffer(offer, state, form, request.version());
+  Outcome<Candidate> candidate = co_await PrepareOffer(offer, state, form, request.version());
   if (!candidate) co_return std::unexpected(candidate.error());
+  CO_RETURN_IF_ERROR(KeepSourceGuid(request, *candidate));
   Command command = CommandOf(offer, request, state, *candidate);
 
   // Most calls are by applications that start, and need neither a check nor the leader.

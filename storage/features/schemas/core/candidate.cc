@@ -182,7 +182,6 @@ void AdoptEquivalent(const State& state, ParsedSchemas& parsed,
     offered.set_text(stored.schema().text());
     *offered.mutable_references() = stored.schema().references();
     candidate.stored.set_fingerprint(stored.fingerprint());
-    candidate.stored.set_guid(GuidOf(offered));
     return;
   }
 }

@@ -15,7 +15,7 @@ namespace weir::registry {
 enum class TextForm : uint8_t {
   kPrinted,
   kNormalized,
-  // For an import. The GUID then equals that in the other registry, and no annotation is added.
+  // For an import. No annotation is added.
   kVerbatim,
   // The same, even if it is empty or its references lead nowhere.
   kCopied,

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <vector>
 
 #include "common/codec/big_endian.h"
@@ -53,6 +54,33 @@ std::string GuidOf(const admin::v1::Schema& schema) {
     bytes += each.name() + each.subject() + BigEndian(each.version());
   }
   return Digested(EVP_md5(), bytes + schema.metadata() + schema.rule_set());
+}
+
+std::string UniqueGuidOf(const State& state, std::string_view context,
+                         const admin::v1::Schema& schema) {
+  std::string bytes = GuidOf(schema);
+  if (schema.references().empty()) return bytes;
+  // Schemas are numbered in the order of the walk, because ids differ between contexts.
+  std::map<SchemaKey, int64_t> numbers;
+  std::vector<SchemaKey> walked;
+  const auto add_references = [&](const admin::v1::Schema& from, std::string_view own_context) {
+    bytes += BigEndian(from.references_size());
+    for (const auto& reference : from.references()) {
+      const VersionKey target = TargetOf(reference, own_context);
+      const Version* version = state.versions.Find(target);
+      const SchemaKey key = version != nullptr ? SchemaKeyOf(target, *version) : SchemaKey{"", -1};
+      const auto [entry, is_new] = numbers.emplace(key, std::ssize(walked));
+      if (is_new) walked.push_back(key);
+      bytes += Delimited(reference.name()) + BigEndian(entry->second);
+    }
+  };
+  add_references(schema, context);
+  for (size_t next = 0; next < walked.size(); ++next) {
+    const SchemaKey key = walked[next];
+    bytes += Delimited(StoredAt(state, key).fingerprint());
+    add_references(StoredAt(state, key).schema(), key.context);
+  }
+  return Digested(EVP_sha256(), bytes);
 }
 
 std::string BasisOf(const State& state, const std::string& subject,

@@ -14,6 +14,11 @@ std::string FingerprintOf(const admin::v1::Schema& schema, std::string_view norm
 
 // An MD5 of the stored text and the references, as in Confluent's registry, and of the annotations.
 std::string GuidOf(const admin::v1::Schema& schema);
+// For a schema that is registered here. GuidOf covers only the names of references, which mean
+// other schemas in another context or after a permanent deletion. This one covers those schemas
+// too.
+std::string UniqueGuidOf(const State& state, std::string_view context,
+                         const admin::v1::Schema& schema);
 
 // Of all that checking `schema` as the next version of `subject` depends on.
 std::string BasisOf(const State& state, const std::string& subject,

@@ -5,7 +5,6 @@
 #include <ranges>
 
 #include "storage/features/schemas/core/annotations.h"
-#include "storage/features/schemas/core/digests.h"
 
 namespace weir::registry {
 namespace {
@@ -18,7 +17,6 @@ std::optional<std::string> VersionPropertyOf(const Candidate& candidate) {
 
 void ReplaceMetadata(std::string metadata, Candidate& candidate) {
   candidate.stored.mutable_schema()->set_metadata(std::move(metadata));
-  candidate.stored.set_guid(GuidOf(candidate.stored.schema()));
   candidate.is_annotated = true;
 }
 

@@ -152,6 +152,7 @@ void ReadSchemaMember(BodyReader& in, const std::string& name, v1::RegisterSchem
   if (name == "references") in.ForEachElement([&] { ReadReference(in, schema); });
   if (name == "metadata") schema.set_metadata(in.Object());
   if (name == "ruleSet") schema.set_rule_set(in.Object());
+  if (name == "guid") request.set_guid(in.String());
   // Clients send -1 for an id or a version that the registry is to choose.
   if (name == "version") request.set_version(std::max(in.Integer(), -1));
   if (const int32_t id = name == "id" ? in.Integer() : -1; id >= 0) request.set_id(id);
