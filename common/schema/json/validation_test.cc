@@ -120,8 +120,27 @@ TEST(JsonValidation, AppliesLookaroundBackreferencesAndHighCounts) {
     EXPECT_EQ(Validated(schema, "'" + valid + "'"), "ok") << pattern;
     EXPECT_TRUE(Validated(schema, "'" + invalid + "'").contains("does not match")) << pattern;
   }
-  EXPECT_THAT(Validated(PatternSchema("^(?=(a+)+$)"), "'" + Repeated("a", 99) + "b'"),
+  EXPECT_THAT(Validated(PatternSchema(R"(^(a+)+\1$)"), "'" + Repeated("a", 99) + "b'"),
               StartsWith("LIMIT"));
+}
+
+TEST(JsonValidation, AppliesEverydayPatternsToLongTexts) {
+  const std::string words = Repeated("lorem ipsum ", 25'000);
+  const std::array<std::string, 3> cases[] = {
+      {"^((?!<script>).)*$", words + "é", words + "<script>"},
+      {R"(^(?!\s)(.|\n)*$)", words, words + "\\r"},
+      {R"(^(?=.*\S)(\w+\s?)*$)", words, words + "!"},
+      {R"(^(?=.*\S)(\w+\s?)*$)", Repeated("a", 300'000), Repeated("a", 99) + "!"},
+      {R"(^(.(?<!\s\s))*$)", words, words + " "},
+      {"^((?!.*secret).)*$", words, words + "secret"},
+      {R"((?=.*\d)(?=.*[A-Z]).{8,})", words + "\\nPassword1", words},
+      {R"(^(?=.{1,60000}$)(\p{L}+ ?)*$)", Repeated("żółć ", 12'000), Repeated("żółć ", 12'001)},
+      {R"(^(.|\n){0,1000}$)", Repeated("a", 1000), Repeated("a", 1001)}};
+  for (const auto& [pattern, valid, invalid] : cases) {
+    const SchemaPtr schema = Parsed(PatternSchema(pattern));
+    EXPECT_EQ(Validated(schema, "'" + valid + "'"), "ok") << pattern;
+    EXPECT_TRUE(Validated(schema, "'" + invalid + "'").contains("does not match")) << pattern;
+  }
 }
 
 TEST(JsonValidation, IsUndecidableOnlyIfItNeedsAnUnsupportedPattern) {

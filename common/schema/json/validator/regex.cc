@@ -5,6 +5,8 @@
 
 #include <utility>
 
+#include "common/schema/json/validator/nfa_search.h"
+
 namespace weir::schema::json {
 namespace {
 
@@ -77,22 +79,23 @@ Regex::Regex(std::string_view source)
 Regex::~Regex() = default;
 
 std::optional<bool> Regex::Search(std::string_view text, StepBudget& budget) const {
-  std::unique_ptr<const RE2> temporary;
-  if (backtracker_) {
-    if (pattern_.needs_backtracking) return backtracker_->Search(text, budget);
+  if (program_) {
+    const size_t steps = (1 + text.size()) * (1 + pattern_.width / 8);
+    // RE2 cannot be stopped, so it is charged for its worst case.
+    if (std::cmp_greater(steps, budget.left())) return SearchWithNfa(pattern_, text, budget);
+    budget.Spend(steps);
+    return program_->Match({text.data(), text.size()}, 0, text.size(), RE2::UNANCHORED, nullptr, 0);
+  }
+  if (!backtracker_) return std::nullopt;
+  if (!pattern_.has_backreferences) {
     const int64_t steps = kBacktrackingStepsBase + (kBacktrackingStepsPerByte * std::ssize(text));
     StepBudget trial(steps);
-    const std::optional<bool> matches = backtracker_->Search(text, trial);
+    std::optional<bool> matches = backtracker_->Search(text, trial);
     if (!budget.Spend(steps - trial.left())) return std::nullopt;
+    if (!matches) matches = SearchWithNfa(pattern_, text, budget);
     if (matches) return matches;
-    if (!budget.Spend(pattern_.width * (pattern_.property_count > 0 ? 50 : 1))) return std::nullopt;
-    temporary = CompileLinear(pattern_);
-    if (!temporary->ok()) return backtracker_->Search(text, budget);
   }
-  const RE2* linear = temporary ? temporary.get() : program_.get();
-  if (linear == nullptr || !budget.Spend((1 + text.size()) * (1 + pattern_.width / 8)))
-    return std::nullopt;
-  return linear->Match({text.data(), text.size()}, 0, text.size(), RE2::UNANCHORED, nullptr, 0);
+  return backtracker_->Search(text, budget);
 }
 
 }  // namespace weir::schema::json

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The regular expression of a `pattern` or `patternProperties` keyword. PCRE2 runs it, because RE2
-// takes up to megabytes for a counted repetition. RE2 takes over a search that backtracks too much,
-// and a pattern that PCRE2 rejects. One that both reject is kept, but cannot be applied. Pure.
+// takes up to megabytes for a counted repetition. An NFA takes over a search that backtracks too
+// much, and RE2 a pattern that PCRE2 rejects. One that both reject is kept, but cannot be applied.
+// Pure.
 #pragma once
 
 #include <cstddef>
