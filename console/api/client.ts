@@ -29,11 +29,23 @@ export class ApiError extends Error {
   get isTransient(): boolean {
     return ["unreachable", "unavailable", "deadline_exceeded"].includes(this.code);
   }
+
+  // Whether a change that failed like this may have been made. A leader can be deposed after it
+  // has replicated a write.
+  get isOutcomeUnknown(): boolean {
+    return this.isTransient || this.reason === "NOT_LEADER_OR_FOLLOWER";
+  }
+
+  get isConsentRequired(): boolean {
+    return this.reason === "CONSENT_REQUIRED";
+  }
 }
 
 // Dispatched on `window` when the server wants a login.
 export const LOGIN_REQUIRED = "weir:login-required";
 const TIMEOUT_MS = 40_000;
+// A backup waits for uploads.
+const BACKUP_TIMEOUT_MS = 20 * 60_000;
 
 async function errorOf(response: Response): Promise<ApiError> {
   const body: Partial<ApiError> = await response.json().catch(() => ({}));
@@ -46,7 +58,8 @@ async function errorOf(response: Response): Promise<ApiError> {
 export async function post<T>(path: string, body: object, signal?: AbortSignal): Promise<T> {
   const cancel = new AbortController();
   const abort = (): void => cancel.abort();
-  const timer = setTimeout(abort, TIMEOUT_MS);
+  const isBackup = path === methodPath("Restores/CreateBackup");
+  const timer = setTimeout(abort, isBackup ? BACKUP_TIMEOUT_MS : TIMEOUT_MS);
   signal?.addEventListener("abort", abort);
   try {
     const response = await fetch(path, {

@@ -7,6 +7,23 @@ export type Integer = string | number | bigint;
 
 export const NONE = "–";
 
+const TIME_UNITS: [number, string][] = [
+  [86_400_000, "d"],
+  [3_600_000, "h"],
+  [60_000, "min"],
+  [1000, "s"],
+  [1, "ms"],
+];
+
+const BYTE_UNITS: [number, string][] = [
+  [2 ** 30, "GiB"],
+  [1e9, "GB"],
+  [2 ** 20, "MiB"],
+  [1e6, "MB"],
+  [2 ** 10, "KiB"],
+  [1e3, "kB"],
+];
+
 // Exact, with thousands separators. The API says -1 for "unknown".
 export function count(value: Integer): string {
   const exact = BigInt(value);
@@ -42,14 +59,27 @@ export function byteRate(value: Integer): string {
 export function duration(milliseconds: Integer): string {
   const ms = Number(milliseconds);
   if (ms < 0) return NONE;
-  const units: [number, string][] = [
-    [86_400_000, "d"],
-    [3_600_000, "h"],
-    [60_000, "min"],
-    [1000, "s"],
-  ];
-  const [size, unit] = units.find(([least]) => ms >= least) ?? [1, "ms"];
+  const [size, unit] = TIME_UNITS.find(([least]) => ms >= least) ?? [1, "ms"];
   return scaled(ms / size, Infinity, [` ${unit}`]);
+}
+
+// Not rounded, as in "12 h 30 min": for a limit, and for a field that is edited.
+export function exactDuration(milliseconds: Integer): string {
+  let rest = BigInt(milliseconds);
+  const parts = TIME_UNITS.flatMap(([size, unit]) => {
+    const whole = rest / BigInt(size);
+    rest %= BigInt(size);
+    return whole > 0n ? [`${whole} ${unit}`] : [];
+  });
+  return parts.join(" ") || "0 ms";
+}
+
+// Not rounded either, as in "1536 KiB".
+export function exactBytes(value: Integer): string {
+  const exact = BigInt(value);
+  const fits = ([size]: [number, string]): boolean => exact > 0n && exact % BigInt(size) === 0n;
+  const [size, unit] = BYTE_UNITS.find(fits) ?? [1, "B"];
+  return `${exact / BigInt(size)} ${unit}`;
 }
 
 // In the chosen time zone, as in 2026-03-01 14:05:09.120.

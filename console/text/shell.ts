@@ -25,6 +25,11 @@ export function weir(...words: (Word | Word[])[]): string {
   return ["weir", ...given.map((word) => quote(String(word)))].join(" ");
 }
 
+// Adds --yes to each line, which begins as in "weir topic configure".
+export function withYes(lines: string): string {
+  return lines.replace(/^weir \S+ \S+/gm, "$& --yes");
+}
+
 // The last words of a command. A name that begins with a dash would be taken for an option.
 export function operands(...names: (string | number)[]): Word[] {
   return [names.some((name) => String(name).startsWith("-")) && "--", ...names];

@@ -4,6 +4,7 @@ import { useSyncExternalStore } from "react";
 
 const KEY = "weir-time-zone";
 const CHANGED = "weir:time-zone";
+const DAY_MS = 86_400_000;
 
 let isUtc = false;
 
@@ -39,9 +40,14 @@ export function wallClock(ms: number): Date {
   return new Date(isUtc ? ms : ms - new Date(ms).getTimezoneOffset() * 60_000);
 }
 
-// The value of a datetime-local input names no zone, and is taken to be in the chosen one.
-export function instantOf(text: string): Date {
-  return new Date(isUtc && /T[\d:.]+$/.test(text) ? `${text}Z` : text);
+// The instants at which a clock in the chosen zone shows the UTC fields of `wall`. Where the clocks
+// change, that can be none or two.
+export function instantsOf(wall: Date): Date[] {
+  const ms = wall.getTime();
+  const offsets = [ms - DAY_MS, ms + DAY_MS].map((near) => wallClock(near).getTime() - near);
+  return [...new Set(offsets)]
+    .map((offset) => new Date(ms - offset))
+    .filter((instant) => wallClock(instant.getTime()).getTime() === ms);
 }
 
 export function timeZoneHint(): string {

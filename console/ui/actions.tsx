@@ -5,13 +5,19 @@ import { useEffect, useId, useRef, useState } from "react";
 import type { FormEvent, ReactNode } from "react";
 
 import { ApiError } from "../api/client";
+import { Consent } from "../api/consent";
+import type { Call } from "../api/consent";
 import { refresh } from "../api/query";
 import { useSession } from "../api/session";
+import { withYes } from "../text/shell";
 import { Command } from "./Command";
 import { Button, TextField } from "./controls";
 import type { ButtonProps } from "./controls";
+import { EffectView } from "./EffectView";
 import { Loading, Notice, WhyDenied } from "./states";
-import { toast } from "./toasts";
+import { toast, toastFailure } from "./toasts";
+import { usePreview } from "./usePreview";
+import type { LoadPreview } from "./usePreview";
 
 interface DialogProps {
   title: string;
@@ -64,14 +70,8 @@ export function ActionButton({ label, children, ...rest }: ActionButtonProps): J
   );
 }
 
-const PREVIEW_DELAY_MS = 150;
-const PREVIEW_RETRY_MS = 2000;
-
-interface Preview {
-  command: string;
-  content?: ReactNode;
-  error?: ApiError;
-}
+const CHANGED = "This was not done, because the cluster has changed since the preview.";
+const MAYBE_DONE = "The change may have been made. Check that before you try again.";
 
 interface ActionDialogProps extends Omit<DialogProps, "children"> {
   submitLabel: string;
@@ -79,66 +79,88 @@ interface ActionDialogProps extends Omit<DialogProps, "children"> {
   command: string;
   // False while the form is incomplete.
   isReady?: boolean;
+  // The action's name says that it destroys. For any other, the preview's effect tells.
   isDestructive?: boolean;
-  // A name that must be typed first.
+  // A name that must be typed first, if the action is destructive or its effect requires consent.
   confirmation?: string;
-  // What would happen, from a call with validate_only. Nothing is submitted before it is shown.
-  preview?: (signal: AbortSignal) => Promise<ReactNode>;
-  // Returns the text of the confirmation.
-  submit: () => Promise<string>;
+  // What would happen, besides the effect. Nothing is submitted before it is shown.
+  preview?: LoadPreview;
+  // Sends the requests that were previewed, and returns the text of the confirmation.
+  submit: (send: Call) => Promise<string>;
+  // What to tell the user if the request may have succeeded, but no response says so.
+  maybeDone?: string;
+  // A field that is shown below the error, if it offers a way past it.
+  remedy?: (error?: ApiError) => ReactNode;
   children?: ReactNode;
 }
 
-function usePreview({ command, isReady = true, preview }: ActionDialogProps): Preview | undefined {
-  const [shown, setShown] = useState<Preview>();
-  const latest = useRef(preview);
-  latest.current = preview;
-  useEffect(() => {
-    if (!isReady) return undefined;
-    const cancel = new AbortController();
-    const load = async (): Promise<void> => {
-      const outcome: Omit<Preview, "command"> | undefined = await latest
-        .current?.(cancel.signal)
-        .then(
-          (content) => ({ content }),
-          (thrown) => ({ error: ApiError.from(thrown) }),
-        );
-      if (cancel.signal.aborted) return;
-      setShown({ command, ...outcome });
-      if (outcome?.error?.isTransient) timer = setTimeout(load, PREVIEW_RETRY_MS);
-    };
-    let timer = setTimeout(load, PREVIEW_DELAY_MS);
-    return () => {
-      clearTimeout(timer);
-      cancel.abort();
-    };
-  }, [command, isReady]);
-  return isReady && shown?.command === command ? shown : undefined;
+function failureText(error: ApiError, maybeDone = MAYBE_DONE): string {
+  if (error.isConsentRequired) return CHANGED;
+  return error.isOutcomeUnknown ? `${maybeDone} (${error.message})` : error.message;
+}
+
+function useIsMounted(): { current: boolean } {
+  const isMounted = useRef(true);
+  useEffect(
+    () => () => {
+      isMounted.current = false;
+    },
+    [],
+  );
+  return isMounted;
+}
+
+interface Submission {
+  isBusy: boolean;
+  // Of the last attempt with the present command.
+  failure?: ApiError;
+  // How many previews the cluster has refused as outdated.
+  outdated: number;
+  start: (consent: Consent) => Promise<void>;
+}
+
+function useSubmission(props: ActionDialogProps): Submission {
+  const [isBusy, setBusy] = useState(false);
+  const [failed, setFailed] = useState<{ command: string; error: ApiError }>();
+  const [outdated, setOutdated] = useState(0);
+  // The user, or a refresh of the page behind it, may close the dialog before the response comes.
+  const isOpen = useIsMounted();
+  const start = async (consent: Consent): Promise<void> => {
+    setBusy(true);
+    setFailed(undefined);
+    try {
+      toast(await props.submit(consent.send));
+      if (isOpen.current) props.onClose();
+      refresh();
+    } catch (thrown) {
+      const error = ApiError.from(thrown);
+      if (!isOpen.current) toastFailure(`${props.title}: ${failureText(error, props.maybeDone)}`);
+      if (error.isConsentRequired) setOutdated(outdated + 1);
+      setFailed({ command: props.command, error });
+      setBusy(false);
+    }
+  };
+  const failure = failed?.command === props.command ? failed.error : undefined;
+  return { isBusy, failure, outdated, start };
 }
 
 export function ActionDialog(props: ActionDialogProps): JSX.Element {
-  const { command, confirmation, isReady = true, onClose } = props;
-  const preview = usePreview(props);
+  const { command, isReady = true, onClose } = props;
+  const { isBusy, failure, outdated, start } = useSubmission(props);
+  const preview = usePreview(isReady ? `${outdated} ${command}` : undefined, props.preview);
   const [typed, setTyped] = useState("");
-  const [isBusy, setBusy] = useState(false);
-  const [failure, setFailure] = useState<Preview>();
-  const error = (failure?.command === command && failure.error) || preview?.error;
-  const isPreviewed = !props.preview || (preview !== undefined && !preview.error);
-  const isConfirmed = confirmation === undefined || [typed, typed.trim()].includes(confirmation);
-  const maySubmit = isReady && isPreviewed && isConfirmed && !isBusy;
+  useEffect(() => setTyped(""), [outdated]);
 
-  const submit = async (event: FormEvent): Promise<void> => {
+  const consent = props.preview ? preview?.consent : new Consent();
+  const effects = consent?.effects ?? [];
+  const needsConsent = effects.some((effect) => effect.is_consent_required);
+  const isDangerous = props.isDestructive || effects.some(({ losses }) => losses.length > 0);
+  const confirmation = props.isDestructive || needsConsent ? props.confirmation : undefined;
+  const isConfirmed = confirmation === undefined || [typed, typed.trim()].includes(confirmation);
+  const maySubmit = isReady && consent !== undefined && isConfirmed && !isBusy;
+  const submit = (event: FormEvent): void => {
     event.preventDefault();
-    if (!maySubmit) return;
-    setBusy(true);
-    try {
-      toast(await props.submit());
-      onClose();
-      refresh();
-    } catch (thrown) {
-      setFailure({ command, error: ApiError.from(thrown) });
-      setBusy(false);
-    }
+    if (maySubmit) void start(consent);
   };
 
   return (
@@ -146,26 +168,31 @@ export function ActionDialog(props: ActionDialogProps): JSX.Element {
       <form className="stack" onSubmit={submit}>
         {props.children}
         {props.preview && isReady && !preview && <Loading />}
+        <EffectView effects={effects} />
         {preview?.content && <div className="preview stack">{preview.content}</div>}
-        {error && (
+        {failure && (
           <Notice tone="bad">
-            {error.message} <WhyDenied error={error} />
+            {failureText(failure, props.maybeDone)} <WhyDenied error={failure} />
+            {failure.isConsentRequired && consent && "Read the new preview, and confirm again."}
           </Notice>
         )}
+        {preview?.error && (
+          <Notice tone="bad">
+            {preview.error.message} <WhyDenied error={preview.error} />
+          </Notice>
+        )}
+        {props.remedy?.(failure ?? preview?.error)}
         {confirmation !== undefined && (
           <TextField label={`Type ${confirmation} to confirm`} value={typed} onChange={setTyped} />
         )}
         <div className="field">
           <span className="muted">Equivalent command</span>
-          <Command line={command} />
+          <Command line={needsConsent ? withYes(command) : command} />
         </div>
         <footer className="row">
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            type="submit"
-            kind={props.isDestructive ? "danger" : "primary"}
-            disabled={!maySubmit}
-          >
+          {/* A request that has been sent cannot be cancelled. */}
+          <Button onClick={onClose}>{isBusy ? "Close" : "Cancel"}</Button>
+          <Button type="submit" kind={isDangerous ? "danger" : "primary"} disabled={!maySubmit}>
             {props.submitLabel}
           </Button>
         </footer>

@@ -62,6 +62,12 @@ SET_VALUE = """
     Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set.call(input, value);
     input.dispatchEvent(new Event("input", { bubbles: true }));
 """
+# The first argument is a method's name, and `around` takes the place of its calls.
+INTERCEPT = """
+    const [real, method] = [fetch, `/${arguments[0]}`];
+    window.fetch = (url, options) =>
+        url.endsWith(method) ? around(() => real(url, options)) : real(url, options);
+"""
 
 
 class Browser(contextlib.ExitStack):
@@ -258,6 +264,40 @@ class Browser(contextlib.ExitStack):
 
     def see_stat(self, label: str, value: str) -> None:
         self.until(lambda: self._locate("stat", label) == value, f"{label!r} to be {value!r}")
+
+    def _see_item(self, items: str, text: str) -> None:
+        source = f"return [...document.querySelectorAll('dialog [aria-label={items}] li')]"
+
+        def attempt() -> bool:
+            shown = self.script(f"{source}.map((item) => item.innerText)")
+            assert any(text in item for item in shown), shown
+            return True
+
+        self.until(attempt, f"{text!r} among {items!r}")
+
+    def see_loss(self, text: str) -> None:
+        """Waits until the open dialog shows a loss of the change's effect with this text in it."""
+        self._see_item("Losses", text)
+
+    def see_affected(self, *names: str) -> None:
+        for name in names:
+            self._see_item("Affected", name)
+
+    def hold_requests(self, method: str) -> None:
+        """The page's calls of a method, such as "GetTopic", wait for `release_requests`."""
+        hold = """
+            const released = new Promise((resolve) => (window.releaseRequests = resolve));
+            const around = (send) => released.then(send);
+        """
+        self.script(hold + INTERCEPT, method)
+
+    def release_requests(self) -> None:
+        self.script("releaseRequests()")
+
+    def lose_responses(self, method: str) -> None:
+        """The page's calls of a method are carried out, and then fail as on a broken connection."""
+        lose = "const around = (send) => send().then(() => Promise.reject(new TypeError()));"
+        self.script(lose + INTERCEPT, method)
 
     def command(self) -> str:
         """The `weir` command that the open dialog shows."""

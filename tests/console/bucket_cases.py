@@ -24,7 +24,8 @@ class WithBucket(ConsoleCase):
         cls.cluster = cls.enterClassContext(DevCluster(options=cls.store.dev_options()))
         cls.browser = shared_browser()
         cls.cluster.sh(
-            "weir config set weir.remote.loss.window.ms=1000 && weir topic create plain"
+            "weir config set weir.remote.loss.window.ms=1000"
+            " && weir topic create plain -c remote.storage.enable=false"
             " && weir topic create archive -c remote.storage.enable=true"
             " && seq 100 | weir produce archive"
         )
@@ -43,7 +44,7 @@ class WithBucket(ConsoleCase):
             browser.settle()
             self.assertEqual(browser.overflow(), 0, view)
 
-    def test_turning_tiering_off_warns_where_the_command_does(self) -> None:
+    def test_turning_tiering_off_asks_where_the_command_does(self) -> None:
         browser = self.browser
         deletes = "remote.log.delete.on.disable"
         self.open("topics/archive?tab=tiering")
@@ -54,14 +55,28 @@ class WithBucket(ConsoleCase):
             browser.click("Edit", row="remote.storage.enable")
             browser.select("Value", "false")
             browser.see_stat("After the change", "false")
-            self.assertEqual("will be deleted" in browser.text(), destroys)
+            self.assertEqual("Type archive to confirm" in browser.text(), destroys)
             printed = self.cluster.sh(f"{browser.command()} --dry-run 2>&1")
-            self.assertEqual("destroys" in printed, destroys, printed)
+            self.assertEqual("this " in printed, destroys, printed)
 
-        self.open("topics/plain?tab=settings")
-        browser.click("Edit", row=deletes)
-        browser.select("Value", "true")
-        browser.see("Where tiering is being turned off", "Type plain to confirm")
+    def test_a_shorter_life_of_backups_is_confirmed(self) -> None:
+        browser = self.browser
+        key = "weir.remote.backup.retention.ms"
+        self.open(f"settings?q={key}")
+        browser.click("Edit", row=key)
+        browser.fill("Value", "0")
+        browser.see_loss("backup")
+        browser.field("Type cluster to confirm")
+        self.assertFalse(browser.button("Save").is_enabled())
+
+    def test_a_backup_is_taken_and_names_the_topics_that_it_lacks(self) -> None:
+        browser = self.browser
+        self.cluster.sh("echo local | weir produce plain")
+        self.open("bucket")
+        browser.click("Back up now")
+        self.cluster.sh(f"{browser.command()} --dry-run")
+        browser.submit("Take backup")
+        browser.see("Took the backup", "not tiered or not uploaded yet: plain.")
 
     def test_a_check_says_what_fails(self) -> None:
         browser = self.browser

@@ -12,6 +12,7 @@ from typing import Any
 
 from tests.console.browser import Browser
 from tests.console.cluster import ApiError, DevCluster
+from tests.stage.stage import eventually
 
 # For every name that may be any text. It also breaks careless shell commands and URLs.
 MARKUP = """<img src=x onerror=alert(1)> "it's" $(false) a/b?c#d&e=%41"""
@@ -85,6 +86,24 @@ class ConsoleCase(unittest.TestCase):
         except ApiError as error:
             if error.code != "not_found":
                 raise
+
+    def create_group(self, group: str, topic: str, timestamp_ms: str = "-2") -> None:
+        """At the topic's start, or with "-1" at its end. Deletes it again after the test."""
+        seek = {"name": f"groups/{group}", "topics": [topic], "timestamp_ms": timestamp_ms}
+        eventually(lambda: self.api("Groups/SeekGroup", seek))
+        self.addCleanup(self.delete_group, group)
+
+    def delete_group(self, group: str) -> None:
+        try:
+            self.api("Groups/DeleteGroup", {"name": f"groups/{group}"})
+        except ApiError as error:
+            if error.code != "not_found":
+                raise
+
+    def setting(self, owner: str, key: str) -> tuple[str, str]:
+        """The value and its source, of "cluster" or as of "topics/orders"."""
+        configs = self.api("Configs/GetConfigs", {"name": f"configs/{owner}"})["configs"]
+        return next((each["value"], each["source"]) for each in configs if each["key"] == key)
 
 
 class SecureConsoleCase(ConsoleCase):

@@ -82,7 +82,7 @@ class Frame(ConsoleCase):
         browser.see_stat("Partitions", "2")
         self.tab_to("Delete")
         browser.press(Keys.ENTER)
-        browser.see("will be deleted permanently")
+        browser.see_loss("deletes")
         browser.press("typed", Keys.ENTER)
         browser.see("Deleted topic typed")
         self.assertEqual(
@@ -118,7 +118,7 @@ class Frame(ConsoleCase):
                 browser.settle()
                 self.assertEqual(browser.overflow(), 0)
         browser.click("Delete")
-        browser.see("will be deleted permanently")
+        browser.see_loss("deletes")
         self.assertEqual(browser.overflow(), 0)
 
     def test_the_theme_follows_the_system_until_one_is_chosen(self) -> None:

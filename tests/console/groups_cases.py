@@ -10,7 +10,6 @@ from confluent_kafka import Consumer
 
 from tests.console.case import MARKUP, ConsoleCase
 from tests.console.cluster import ApiError
-from tests.stage.stage import eventually
 
 
 def page_of(group: str) -> str:
@@ -18,18 +17,6 @@ def page_of(group: str) -> str:
 
 
 class Groups(ConsoleCase):
-    def create_group(self, group: str, topic: str) -> None:
-        seek = {"name": f"groups/{group}", "topics": [topic], "timestamp_ms": "-2"}
-        eventually(lambda: self.api("Groups/SeekGroup", seek))
-        self.addCleanup(self.delete_group, group)
-
-    def delete_group(self, group: str) -> None:
-        try:
-            self.api("Groups/DeleteGroup", {"name": f"groups/{group}"})
-        except ApiError as error:
-            if error.code != "not_found":
-                raise
-
     def offsets(self, group: str) -> list[int]:
         positions = self.api("Groups/GetGroup", {"name": f"groups/{group}"})["positions"]
         return [int(position["committed"]) for position in positions]
@@ -53,7 +40,7 @@ class Groups(ConsoleCase):
 
         browser.click("Reset offsets")
         browser.select("Reset to", "Latest offset")
-        browser.see("The group will skip up to 1,235 records.")
+        browser.see_loss("1235 records")
         browser.see_column("Preview", "New offset", ["1,230", "5"])
         self.assertEqual(self.offsets(group), [0, 0])
         browser.submit("Reset offsets")
@@ -64,7 +51,7 @@ class Groups(ConsoleCase):
         browser.select("Reset to", "A point in time")
         two_hours_ago = datetime.datetime.fromtimestamp(time.time() - 7200, datetime.UTC)
         browser.fill("Time", f"{two_hours_ago:%Y-%m-%dT%H:%M:%S}")
-        browser.see_column("Preview", "Effect", ["Reads 30 again", "Reads 5 again"])
+        browser.see_loss("35 records")
         self.assertIn("1200", self.cluster.sh(browser.command().replace("--to", "--dry-run --to")))
         browser.submit("Reset offsets")
         self.assertEqual(self.offsets(group), [1200, 0])
@@ -136,7 +123,7 @@ class Groups(ConsoleCase):
         browser.see_column("Partitions", "Topic", ["still-read"])
 
         browser.click("Delete offsets")
-        browser.see("in 1 partition of still-read")
+        browser.see_loss("still-read")
         browser.submit("Delete offsets")
         browser.field("Search groups")
 
@@ -150,7 +137,7 @@ class Groups(ConsoleCase):
         browser.fill("Group ID", MARKUP)
         browser.fill("Topics", "fresh")
         browser.select("Start at", "Latest offset")
-        browser.see_column("Preview", "Effect", ["Starts here"])
+        browser.see_column("Preview", "New offset", ["3"])
         with self.assertRaisesRegex(ApiError, "GROUP_ID_NOT_FOUND"):
             self.offsets(MARKUP)
         browser.submit("Create group")
@@ -158,7 +145,7 @@ class Groups(ConsoleCase):
         self.assertEqual(self.offsets(MARKUP), [3])
 
         browser.click("Delete")
-        browser.see("its committed offsets in 1 partition of 1 topic")
+        browser.see_loss("committed offsets in 1 partition")
         self.cluster.sh(f"{browser.command()} --dry-run")
         browser.submit("Delete group")
         browser.field("Search groups")

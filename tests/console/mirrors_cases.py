@@ -112,6 +112,23 @@ class Mirrors(ConsoleCase):
         browser.submit("Delete mirror")
         browser.see("No mirrors yet")
 
+    def test_a_promotion_that_could_not_end_is_refused_before_producers_stop(self) -> None:
+        browser = self.browser
+        self.prepare("clash-free")
+        self.create_topic(self.prepare("clash-taken"))
+        self.open("mirrors")
+        self.fill_in("clash", "clash-*", self.source.passwords["admin"])
+        browser.click("Check source")
+        browser.submit("Create mirror")
+        self.open_when_copied("clash")
+        browser.click("Promote")
+        self.assertIn("clash-taken", browser.find("dialog [role=alert]").text)
+        self.assertNotIn("Stop the producers", browser.text())
+        self.assertFalse(browser.button("Promote topics").is_enabled())
+        browser.fill("Topics", "clash-free")
+        browser.submit("Promote topics")
+        self.open_when("clash", lambda topic: topic["state"] == "STATE_PROMOTED")
+
     def test_a_mirror_fails_over_and_back_and_shows_its_problem(self) -> None:
         browser = self.browser
         topic = self.prepare("mirror-standby")
@@ -140,7 +157,7 @@ class Mirrors(ConsoleCase):
 
         browser.click(topic)
         browser.click("Fail over")
-        browser.see("1 topic will become writable at once", "it was 0 offsets ahead")
+        browser.see("1 topic will become writable at once")
         browser.fill("Type standby to confirm", "standby")
         browser.submit("Fail over")
         self.open_when("standby", lambda topic: topic["state"] == "STATE_FAILED_OVER")

@@ -29,7 +29,7 @@ class Nodes(ConsoleCase):
             browser.row("Data directories", {"Status": "Online"})
 
             browser.click("Drain")
-            browser.see("its 1 replica a few at a time")
+            browser.see("its replicas a few at a time")
             self.cluster.sh(f"{browser.command()} --dry-run")
             self.assertEqual(self.node(extra.id)["duty"], "serving")
             browser.submit("Drain")
@@ -52,6 +52,18 @@ class Nodes(ConsoleCase):
             browser.submit("Remove")
             browser.see_column("Nodes", "Node", ["Node 1", "Node 2", "Node 3"])
             self.assertEqual(len(self.api("Nodes/ListNodes")["nodes"]), 3)
+
+    def test_a_decommission_names_the_partition_whose_only_copy_is_offline(self) -> None:
+        with self.cluster.extra_node() as extra:
+            self.create_topic("only-copy", 0, assignments=[{"replicas": [extra.id]}])
+            self.create_topic("two-copies", 0, assignments=[{"replicas": [1, extra.id]}])
+            extra.process.kill()
+            eventually(lambda: self.assertEqual(self.node(extra.id)["state"], "fenced"))
+            self.open(f"nodes/{extra.id}")
+            self.browser.click("Decommission")
+            self.browser.see_affected("only-copy")
+            self.assertNotIn("two-copies", self.browser.find("dialog").text)
+            self.delete_topic("only-copy")
 
     def test_a_drain_without_a_place_for_the_replicas_is_refused(self) -> None:
         self.create_topic("everywhere")

@@ -56,12 +56,51 @@ class Queues(ConsoleCase):
         browser.resize(*DESKTOP)
 
         browser.click("Purge")
-        browser.see("will discard 3 records")
+        browser.see_loss("3 unfinished records")
         self.assertIn("POSSIBLE", self.cluster.sh(f"{browser.command()} --dry-run"))
         self.assertEqual(self.depth(), "3")
         browser.fill(f"Type {name} to confirm", name)
         browser.submit("Purge queue")
         browser.see_stat("Depth", "0")
+
+    def test_a_purge_discards_no_record_that_arrives_after_the_preview(self) -> None:
+        browser = self.browser
+        self.create_queue("queue-busy", "queue-busy-jobs", ["a", "b"])
+        self.receive()
+        self.open("queues/queue-busy")
+        browser.click("Purge")
+        browser.see_loss("2 unfinished records")
+        self.cluster.sh(f"seq 40 | weir produce {self.topic}")
+        browser.fill("Type queue-busy to confirm", "queue-busy")
+        browser.submit("Purge queue")
+        browser.see_stat("Depth", "40")
+
+    def test_a_reset_counts_the_accepted_records_behind_an_unfinished_one(self) -> None:
+        browser = self.browser
+        self.create_queue("queue-gaps", "queue-gaps-jobs", list("abcdef"))
+        request = self.queue | {"topic": self.topic}
+        wanted = request | {"wait_ms": 1000, "max_records": 6}
+        records = browser.until(lambda: self.api("Queues/ReceiveRecords", wanted)["records"])
+        accepted = [record["receipt"] for record in records if record["offset"] != "2"]
+        self.assertEqual(len(accepted), 5)
+        self.api("Queues/AcknowledgeRecords", request | {"accept": accepted})
+        self.open("groups/queue-gaps")
+        browser.see_stat("Lag", "1")
+        browser.click("Reset offsets")
+        browser.see_loss("5 records")
+        browser.submit("Reset offsets")
+        eventually(lambda: self.assertEqual(self.depth(), "6"))
+
+    def test_a_group_is_not_created_with_the_id_of_a_queue(self) -> None:
+        browser = self.browser
+        self.create_queue("queue-taken", "queue-taken-jobs", ["a"])
+        self.receive()
+        self.open("groups")
+        browser.click("Create group")
+        browser.fill("Group ID", "queue-taken")
+        browser.fill("Topics", self.create_topic("queue-other"))
+        self.assertIn("exists", browser.find("dialog [role=alert]").text)
+        self.assertFalse(browser.button("Create group").is_enabled())
 
     def test_dead_letters_are_explained_and_redriven(self) -> None:
         browser = self.browser
@@ -79,7 +118,13 @@ class Queues(ConsoleCase):
         browser.see("This sends 1 dead letter from dlq.queue-mails")
         self.assertIn("POSSIBLE", self.cluster.sh(f"{browser.command()} --dry-run"))
         browser.submit("Redrive dead letters")
-        self.addCleanup(self.api, "Groups/DeleteGroup", {"name": "groups/__redrive.queue-mailers"})
+        self.addCleanup(self.delete_group, "__redrive.queue-mailers")
         self.assertEqual(base64.b64decode(self.receive()["value"]), b"bounced")
         browser.click("Redrive")
         browser.see("has no dead letters left")
+
+        # That group holds the redrive's position, without which it would send them again.
+        self.create_group("queue-neighbour", "queue-mails")
+        self.open("groups?q=queue-")
+        browser.row("Consumer groups", {"Group": "queue-neighbour"})
+        self.assertNotIn("__redrive", browser.text())

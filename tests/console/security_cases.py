@@ -150,7 +150,7 @@ class Security(SecureConsoleCase):
         self.browser.row("Quotas", {"Applies to": entity, "Produce": "1536 KiB/s"})
         self.browser.click("Edit", row=entity)
         self.browser.fill("Request time", "")
-        self.browser.fill("Consume", "1234567")
+        self.browser.fill("Consume", "1234567 B")
         self.submit("Save")
         self.assertEqual(limits(), {"producer_byte_rate": 1572864, "consumer_byte_rate": 1234567})
         self.browser.row("Quotas", {"Applies to": entity, "Consume": "1234567 B/s"})
@@ -194,16 +194,12 @@ class Security(SecureConsoleCase):
 
 
 class DeniedUser(SecureConsoleCase):
-    def create_group(self, topic: str) -> None:
-        seek = {"name": f"groups/{topic}-readers", "topics": [topic], "timestamp_ms": "-2"}
-        eventually(lambda: self.api("Groups/SeekGroup", seek))
-
     def test_sees_its_own_and_learns_why_not_the_rest(self) -> None:
         self.create_topic("sec-mine")
         self.create_topic("sec-theirs")
         self.cluster.create_user("sec-grace")
-        self.create_group("sec-mine")
-        self.create_group("sec-theirs")
+        self.create_group("sec-mine-readers", "sec-mine")
+        self.create_group("sec-theirs-readers", "sec-theirs")
         self.cluster.sh(
             "echo hello-grace | weir produce sec-mine"
             " && weir acl allow sec-grace read 'topic:sec-mine*' 'group:sec-mine*'"

@@ -5,10 +5,6 @@ from tests.console.case import ConsoleCase
 
 
 class ClusterSettings(ConsoleCase):
-    def setting(self, owner: str, key: str) -> tuple[str, str]:
-        configs = self.api("Configs/GetConfigs", {"name": f"configs/{owner}"})["configs"]
-        return next((each["value"], each["source"]) for each in configs if each["key"] == key)
-
     def test_a_setting_is_edited_and_reset(self) -> None:
         browser = self.browser
         self.addCleanup(self.cluster.sh, "weir config reset num.partitions")
@@ -30,11 +26,12 @@ class ClusterSettings(ConsoleCase):
     def test_a_default_of_topics_that_deletes_records_is_confirmed(self) -> None:
         browser = self.browser
         self.create_topic("inheriting")
+        self.cluster.sh("seq 3 | weir produce inheriting --timestamp=-160h")
         self.addCleanup(self.cluster.sh, "weir config reset retention.ms")
         self.open("settings")
         browser.click("Edit", row="retention.ms")
         browser.fill("Value", "6 days")
-        browser.see("older than 6 d will be deleted. This applies to every topic")
+        browser.see_loss("inheriting")
         self.assertFalse(browser.button("Save").is_enabled())
         browser.fill("Type cluster to confirm", "cluster")
         browser.submit("Save")

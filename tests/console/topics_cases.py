@@ -11,10 +11,6 @@ class Topics(ConsoleCase):
     def topic(self, name: str) -> Any:
         return self.api("Topics/GetTopic", {"name": f"topics/{name}"})["topic"]
 
-    def setting(self, topic: str, key: str) -> tuple[str, str]:
-        configs = self.api("Configs/GetConfigs", {"name": f"configs/topics/{topic}"})["configs"]
-        return next((each["value"], each["source"]) for each in configs if each["key"] == key)
-
     def test_create(self) -> None:
         browser = self.browser
         self.addCleanup(self.delete_topic, "created")
@@ -37,8 +33,10 @@ class Topics(ConsoleCase):
         browser.see_stat("Partitions", "3")
         self.assertEqual(browser.fragment(), "topics/created")
         self.assertEqual(self.topic("created")["replication_factor"], 2)
-        self.assertEqual(self.setting("created", "retention.ms"), ("129600000", "topic"))
-        self.assertEqual(self.setting("created", "cleanup.policy"), ("compact,delete", "topic"))
+        self.assertEqual(self.setting("topics/created", "retention.ms"), ("129600000", "topic"))
+        self.assertEqual(
+            self.setting("topics/created", "cleanup.policy"), ("compact,delete", "topic")
+        )
 
         browser.go("topics")
         browser.click("Create topic")
@@ -164,41 +162,43 @@ class Topics(ConsoleCase):
     def test_settings_are_edited_and_reset(self) -> None:
         browser = self.browser
         self.create_topic("tuned")
+        self.cluster.sh("seq 3 | weir produce tuned")
         self.open("topics/tuned?tab=settings&q=retention.ms")
         browser.click("Edit", row="retention.ms")
         browser.fill("Value", "soon")
         browser.find("dialog [aria-invalid=true]")
         browser.fill("Value", "30 days")
         browser.see("30 d (2592000000)")
-        self.assertNotIn("will be deleted", browser.text())
+        self.assertNotIn("to confirm", browser.text())
         browser.submit("Save")
-        self.assertEqual(self.setting("tuned", "retention.ms"), ("2592000000", "topic"))
+        self.assertEqual(self.setting("topics/tuned", "retention.ms"), ("2592000000", "topic"))
         browser.row("Settings", {"Value": "30 d (2592000000)", "Default": "7 d (604800000)"})
 
         browser.click("Reset", row="retention.ms")
-        browser.see("Records older than 7 d will be deleted.")
+        browser.see_loss("older than 7d")
         self.assertFalse(browser.button("Reset").is_enabled())
         browser.fill("Type tuned to confirm", "tuned")
         browser.submit("Reset")
-        self.assertEqual(self.setting("tuned", "retention.ms"), ("604800000", "default"))
+        self.assertEqual(self.setting("topics/tuned", "retention.ms"), ("604800000", "default"))
 
     def test_retention_threatens_no_records_of_a_compacted_topic(self) -> None:
         self.create_topic("compacted", configs=[{"key": "cleanup.policy", "value": "compact"}])
+        self.cluster.sh("echo old | weir produce compacted --key=k --timestamp=-2h")
         self.open("topics/compacted?tab=settings")
         self.browser.click("Edit", row="retention.ms")
         self.browser.fill("Value", "1h")
         self.browser.see("1 h (3600000)")
-        self.assertNotIn("will be deleted", self.browser.text())
+        self.assertNotIn("to confirm", self.browser.text())
         self.browser.submit("Save")
-        self.assertEqual(self.setting("compacted", "retention.ms"), ("3600000", "topic"))
+        self.assertEqual(self.setting("topics/compacted", "retention.ms"), ("3600000", "topic"))
 
     def test_a_setting_keeps_all_64_bits(self) -> None:
         self.create_topic("exact")
         self.open("topics/exact?tab=settings")
         self.browser.click("Edit", row="retention.ms")
-        self.browser.fill("Value", "9,007,199,254,740,993")
+        self.browser.fill("Value", "9,007,199,254,740,993 ms")
         self.browser.submit("Save")
-        self.assertEqual(self.setting("exact", "retention.ms")[0], str(2**53 + 1))
+        self.assertEqual(self.setting("topics/exact", "retention.ms")[0], str(2**53 + 1))
 
     def test_a_read_only_console_offers_no_change(self) -> None:
         browser = self.browser
@@ -215,8 +215,7 @@ class Topics(ConsoleCase):
         self.create_topic("doomed", 2)
         self.open("topics/doomed?tab=partitions")
         browser.click("Delete")
-        browser.see("will be deleted permanently")
-        browser.see_stat("Consumer groups", "0")
+        browser.see_loss("doomed")
         browser.fill("Type doomed to confirm", "doome")
         self.assertFalse(browser.button("Delete topic").is_enabled())
         self.assertEqual(self.topic("doomed")["partition_count"], 2)
@@ -242,16 +241,18 @@ class Topics(ConsoleCase):
         browser.fill("Name", name)
         browser.fill("Retention", "unlimited")
         run_command()
-        self.assertEqual(self.setting(name, "retention.ms"), ("-1", "topic"))
+        self.assertEqual(self.setting(f"topics/{name}", "retention.ms"), ("-1", "topic"))
 
         browser.go(f"topics/{name}?tab=settings")
         browser.click("Reset", row="retention.ms")
         run_command()
-        self.assertEqual(self.setting(name, "retention.ms")[1], "default")
+        self.assertEqual(self.setting(f"topics/{name}", "retention.ms")[1], "default")
         browser.click("Edit", row="leader.replication.throttled.replicas")
         browser.fill("Value", "*")
         run_command()
-        self.assertEqual(self.setting(name, "leader.replication.throttled.replicas")[0], "*")
+        self.assertEqual(
+            self.setting(f"topics/{name}", "leader.replication.throttled.replicas")[0], "*"
+        )
         browser.click("Add partitions")
         run_command()
         self.assertEqual(self.topic(name)["partition_count"], 2)

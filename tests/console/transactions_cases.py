@@ -49,7 +49,7 @@ class Transactions(ConsoleCase):
         self.assertEqual((row["State"], row["Partitions"]), ("Ongoing", "ledger/0"))
 
         browser.click("Abort", row=MARKUP)
-        browser.see("1 partition in this transaction will be discarded")
+        browser.see_loss("aborts")
         self.await_state(MARKUP, "Ongoing")
         browser.submit("Abort transaction")
         self.await_state(MARKUP, "CompleteAbort")
@@ -65,6 +65,24 @@ class Transactions(ConsoleCase):
         browser.check("Show completed")
         browser.fill("Search transactional IDs", '"it\'s"')
         browser.see_column("Transactions", "Transactional ID", [MARKUP])
+
+    def test_an_abort_spares_the_next_transaction_of_the_producer(self) -> None:
+        browser = self.browser
+        topic = self.create_topic("successive")
+        producer = self.begin("successive", topic)
+        self.open("transactions")
+        browser.click("Abort", row="successive")
+        browser.see_loss("aborts")
+        # The page would close the dialog if it saw the next transaction.
+        browser.hold_requests("ListTransactions")
+        producer.commit_transaction(PATIENCE_S)
+        producer.begin_transaction()
+        producer.produce(topic, b"next", partition=0)
+        self.assertEqual(producer.flush(PATIENCE_S), 0)
+        browser.click("Abort transaction")
+        browser.see("This was not done")
+        producer.commit_transaction(PATIENCE_S)
+        self.await_state("successive", "CompleteCommit")
 
     def test_records_and_groups_name_the_transaction_that_blocks_them(self) -> None:
         topic = self.create_topic("blocked")

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReactNode } from "react";
 
-import { call } from "../../api/client";
-import { plural } from "../../text/format";
+import type { Call } from "../../api/consent";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { href, navigate } from "../../ui/location";
@@ -11,20 +10,17 @@ import { explainMembers } from "./refusals";
 function DeleteGroupDialog(props: { group: string; onClose: () => void }): JSX.Element {
   const name = `groups/${props.group}`;
   const explain = explainMembers("only an empty group can be deleted");
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
-    await call("Groups/DeleteGroup", { name, validate_only: true }, signal).catch(explain);
-    const lag = await call("Statistics/GetGroupLag", { name, page_size: 1 }, signal);
+  const preview = async (dryRun: Call): Promise<ReactNode> => {
+    await dryRun("Groups/DeleteGroup", { name }).catch(explain);
     return (
       <p>
-        This deletes <bdi className="mono">{props.group}</bdi> and its committed offsets in{" "}
-        {plural(lag.total_size, "partition")} of {plural(lag.topics.length, "topic")}. No records
-        are deleted. A consumer that joins the group later starts where its{" "}
+        No records are deleted. A consumer that joins the group later starts where its{" "}
         <code>auto.offset.reset</code> says.
       </p>
     );
   };
-  const submit = async (): Promise<string> => {
-    await call("Groups/DeleteGroup", { name }).catch(explain);
+  const submit = async (send: Call): Promise<string> => {
+    await send("Groups/DeleteGroup", { name }).catch(explain);
     navigate(href(["groups"]));
     return `Deleted the group ${props.group}`;
   };

@@ -5,6 +5,7 @@ import type { ReactNode } from "react";
 import type { DeleteGroupOffsetsResponse_Partition as Partition } from "weir-api";
 
 import { ApiError, call } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { count, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
@@ -23,13 +24,12 @@ const COLUMNS: Column<Partition>[] = [
   { title: "Committed offset", isNumeric: true, cell: (row) => count(row.committed) },
 ];
 
-function DeletionPreview({ topic, rows }: { topic: string; rows: Partition[] }): JSX.Element {
+function DeletionPreview({ rows }: { rows: Partition[] }): JSX.Element {
   return (
     <>
       <p>
-        This deletes the committed offsets in {plural(rows.length, "partition")} of{" "}
-        <bdi className="mono">{topic}</bdi>. No records are deleted. A consumer that reads them
-        later starts where its <code>auto.offset.reset</code> says.
+        No records are deleted. A consumer that reads these partitions later starts where its{" "}
+        <code>auto.offset.reset</code> says.
         {rows.length > ROWS_MAX && ` The table shows the first ${ROWS_MAX} partitions.`}
       </p>
       <Table
@@ -69,16 +69,15 @@ function DeleteOffsetsDialog(props: Props & { onClose: () => void }): JSX.Elemen
     operands(props.group),
   );
 
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
-    const dryRun = { ...request, validate_only: true };
-    const found = await call("Groups/DeleteGroupOffsets", dryRun, signal).catch(explain);
+  const preview = async (dryRun: Call): Promise<ReactNode> => {
+    const found = await dryRun("Groups/DeleteGroupOffsets", request).catch(explain);
     if (found.partitions.length === 0) {
       throw new Error("The group has no committed offset in these partitions.");
     }
-    return <DeletionPreview topic={topic} rows={found.partitions} />;
+    return <DeletionPreview rows={found.partitions} />;
   };
-  const submit = async (): Promise<string> => {
-    const deleted = await call("Groups/DeleteGroupOffsets", request).catch(explain);
+  const submit = async (send: Call): Promise<string> => {
+    const deleted = await send("Groups/DeleteGroupOffsets", request).catch(explain);
     // A group that has never had members is deleted with its last offset.
     if (await isDeleted(request.name)) navigate(href(["groups"]));
     return `Deleted the offsets of ${plural(deleted.partitions.length, "partition")}`;

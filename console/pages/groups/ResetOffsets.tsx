@@ -3,8 +3,9 @@
 import { useId, useState } from "react";
 import type { ReactNode } from "react";
 
-import { ApiError, call } from "../../api/client";
+import { ApiError } from "../../api/client";
 import type { RequestOf, ResponseOf } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { useQuery } from "../../api/query";
 import { plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
@@ -12,14 +13,8 @@ import { timeZoneHint } from "../../text/timeZone";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { SelectField, TextField } from "../../ui/controls";
 import { href, navigate } from "../../ui/location";
-import {
-  OFFSET_ERROR,
-  TIME_ERROR,
-  anHourAgo,
-  localTime,
-  parseOffset,
-  parseTime,
-} from "../records/positions";
+import { OFFSET_ERROR, anHourAgo, localTime, parseOffset, parseTime } from "../records/positions";
+import { TimeField } from "../records/TimeField";
 import { parsePartitions } from "./partitionLists";
 import { PartitionsField } from "./PartitionsField";
 import { explainMembers } from "./refusals";
@@ -56,13 +51,10 @@ function destinationOf(target: Target, time: string, offset: string): Destinatio
 }
 
 // The first group of a cluster has to wait until __consumer_offsets has been created.
-async function seek(
-  request: Request,
-  signal?: AbortSignal,
-): Promise<ResponseOf<"Groups/SeekGroup">> {
+async function seek(send: Call, request: Request): Promise<ResponseOf<"Groups/SeekGroup">> {
   for (let retries = RETRIES; ; retries--) {
     try {
-      return await call("Groups/SeekGroup", request, signal);
+      return await send("Groups/SeekGroup", request);
     } catch (thrown) {
       const isWaiting = ApiError.from(thrown).reason.includes("COORDINATOR");
       if (!isWaiting || retries === 0) throw thrown;
@@ -124,7 +116,13 @@ function ResetOffsetsDialog(props: DialogProps): JSX.Element {
   const topics = typedTopics.split(/[\s,]+/).filter(Boolean);
   const partitions = parsePartitions(typedPartitions);
   const destination = destinationOf(target, time, offset);
-  const request = { name: `groups/${group}`, topics, partitions, ...destination?.fields };
+  const request = {
+    name: `groups/${group}`,
+    topics,
+    partitions,
+    create_only: isNew,
+    ...destination?.fields,
+  };
   const hasTopics = topics.length > 0 || props.currentTopics.length > 0;
   const explain = explainMembers("they would overwrite the new offsets with their next commit");
   // --topic and --partition take any number of words, so another option has to follow them.
@@ -136,20 +134,12 @@ function ResetOffsetsDialog(props: DialogProps): JSX.Element {
     operands(group || "GROUP"),
   );
 
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
-    const { moves } = await seek({ ...request, validate_only: true }, signal).catch(explain);
-    if (isNew && moves.some((move) => move.before !== "-1")) {
-      throw new Error("A group with this ID exists already. Reset its offsets on its own page.");
-    }
-    // A group that does not exist yet has no lag to skip.
-    return (
-      <ResetPreview
-        moves={isNew ? moves.map((move) => ({ ...move, log_start: move.after })) : moves}
-      />
-    );
+  const preview = async (dryRun: Call): Promise<ReactNode> => {
+    const { moves } = await seek(dryRun, request).catch(explain);
+    return <ResetPreview moves={moves} />;
   };
-  const submit = async (): Promise<string> => {
-    const { moves } = await seek(request).catch(explain);
+  const submit = async (send: Call): Promise<string> => {
+    const { moves } = await seek(send, request).catch(explain);
     if (!isNew) return `Reset the offsets of ${plural(moves.length, "partition")}`;
     navigate(href(["groups", group]));
     return `Created the group ${group}`;
@@ -176,15 +166,7 @@ function ResetOffsetsDialog(props: DialogProps): JSX.Element {
           onChange={setTarget}
         />
         {target === "time" && (
-          <TextField
-            label="Time"
-            type="datetime-local"
-            step={1}
-            hint={timeZoneHint()}
-            error={!destination && TIME_ERROR}
-            value={time}
-            onChange={setTime}
-          />
+          <TimeField label="Time" hint={timeZoneHint()} value={time} onChange={setTime} />
         )}
         {target === "offset" && (
           <TextField

@@ -5,7 +5,8 @@ import { useState } from "react";
 import type { ReactNode } from "react";
 import type { Group_Position as Position, SeekGroupResponse_Move as Move } from "weir-api";
 
-import { ApiError, call } from "../../api/client";
+import { ApiError } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { useQuery } from "../../api/query";
 import { plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
@@ -56,34 +57,29 @@ function commandOf(group: string, moves: Move[]): string {
   return lines.join(" &&\n");
 }
 
-async function seek(
-  group: string,
-  move: Move,
-  validate_only: boolean,
-  signal?: AbortSignal,
-): Promise<Move> {
+async function seek(send: Call, group: string, move: Move): Promise<Move> {
   const request = { name: `groups/${group}`, topics: [move.topic], partitions: [move.partition] };
   const explain = explainMembers("they would overwrite the new offsets with their next commit");
-  const { moves } = await call(
-    "Groups/SeekGroup",
-    { ...request, offset: move.after, validate_only },
-    signal,
-  ).catch(explain);
+  const { moves } = await send("Groups/SeekGroup", { ...request, offset: move.after }).catch(
+    explain,
+  );
   return moves[0];
 }
 
-async function previewShift(group: string, moves: Move[], signal: AbortSignal): Promise<ReactNode> {
+async function previewShift(dryRun: Call, group: string, moves: Move[]): Promise<ReactNode> {
   for (const move of moves) {
-    if ((await seek(group, move, true, signal)).before !== move.before) {
+    const { before } = await seek(dryRun, group, move);
+    // An attempt that failed midway has shifted some partitions already.
+    if (before !== move.before && before !== move.after) {
       throw new Error("The group’s offsets have changed. Close this dialog and open it again.");
     }
   }
   return <ResetPreview moves={moves} />;
 }
 
-async function shiftAll(group: string, moves: Move[]): Promise<string> {
+async function shiftAll(send: Call, group: string, moves: Move[]): Promise<string> {
   for (const [done, move] of moves.entries()) {
-    await seek(group, move, false).catch((thrown) => {
+    await seek(send, group, move).catch((thrown) => {
       const { code, message, reason, metadata } = ApiError.from(thrown);
       const progress = `Stopped after ${done} of ${plural(moves.length, "partition")}`;
       throw new ApiError(code, `${progress}: ${message}`, reason, metadata);
@@ -116,8 +112,8 @@ function ShiftDialog({ group, onClose }: { group: string; onClose: () => void })
       isDestructive
       isReady={moves.length > 0}
       command={commandOf(group, moves)}
-      preview={(signal) => previewShift(group, moves, signal)}
-      submit={() => shiftAll(group, moves)}
+      preview={(dryRun) => previewShift(dryRun, group, moves)}
+      submit={(send) => shiftAll(send, group, moves)}
       onClose={onClose}
     >
       <TextField

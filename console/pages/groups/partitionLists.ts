@@ -7,12 +7,14 @@ export function parsePartitions(text: string): number[] | undefined {
   const partitions = new Set<number>();
   const items = text.replace(/\s*[-–]\s*/g, "-").split(/[\s,]+/);
   for (const item of items.filter(Boolean)) {
-    const match = /^(\d+)(?:-(\d+))?$/.exec(item);
+    // Without leading zeros, so that "1,000" is not the partitions 1 and 0.
+    const match = /^(0|[1-9]\d*)(?:-(\d+))?$/.exec(item);
     if (!match) return undefined;
     const [first, last] = [Number(match[1]), Number(match[2] ?? match[1])];
     if (first > last || last > PARTITION_MAX) return undefined;
     for (let partition = first; partition <= last; partition++) partitions.add(partition);
   }
+  if (partitions.size === 0 && text.trim() !== "") return undefined;
   return [...partitions].sort((a, b) => a - b);
 }
 

@@ -6,7 +6,7 @@ import { ApiError, post } from "../../api/client";
 import { ANONYMOUS, useSession } from "../../api/session";
 import { Button } from "../../ui/controls";
 import { href } from "../../ui/location";
-import { toast } from "../../ui/toasts";
+import { toastFailure } from "../../ui/toasts";
 
 async function logOut(): Promise<void> {
   try {
@@ -14,7 +14,7 @@ async function logOut(): Promise<void> {
     // Nothing that this user has seen stays in the page's memory.
     location.reload();
   } catch (thrown) {
-    toast(`You are still logged in. ${ApiError.from(thrown).message}`);
+    toastFailure(`You are still logged in. ${ApiError.from(thrown).message}`);
   }
 }
 

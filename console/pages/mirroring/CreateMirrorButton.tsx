@@ -58,8 +58,8 @@ function CreateMirrorDialog({ onClose }: { onClose: () => void }): JSX.Element {
       submitLabel="Create mirror"
       command={commandOf(name, draft)}
       isReady={name !== "" && isComplete(draft) && check?.report !== undefined}
-      submit={async () => {
-        await call("Mirrors/CreateMirror", { name: `mirrors/${name}`, ...request });
+      submit={async (send) => {
+        await send("Mirrors/CreateMirror", { name: `mirrors/${name}`, ...request });
         navigate(href(["mirrors", name]));
         return `Created the mirror ${name}`;
       }}

@@ -2,7 +2,6 @@
 // The buttons of a mirror and of one of its topics.
 import type { Mirror, MirrorTopic } from "weir-api";
 
-import { call } from "../../api/client";
 import { idOf } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
@@ -41,12 +40,12 @@ function SwitchDialog({ mirror, verb, onClose }: MirrorDialogProps & { verb: Ver
       title={`${label} mirror`}
       submitLabel={`${label} mirror`}
       command={weir("mirror", verb, operands(idOf(name)))}
-      preview={async (signal) => {
-        await call(method, { name, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun(method, { name });
         return effect;
       }}
-      submit={async () => {
-        await call(method, { name });
+      submit={async (send) => {
+        await send(method, { name });
         return `${done} the mirror ${idOf(name)}`;
       }}
       onClose={onClose}
@@ -62,8 +61,8 @@ function DeleteDialog({ mirror, onClose }: MirrorDialogProps): JSX.Element {
       submitLabel="Delete mirror"
       isDestructive
       command={weir("mirror", "delete", operands(idOf(name)))}
-      preview={async (signal) => {
-        await call("Mirrors/DeleteMirror", { name, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Mirrors/DeleteMirror", { name });
         return (
           <Notice tone="warning">
             The mirror and its secrets are deleted, and nothing watches the source for late writes
@@ -71,8 +70,8 @@ function DeleteDialog({ mirror, onClose }: MirrorDialogProps): JSX.Element {
           </Notice>
         );
       }}
-      submit={async () => {
-        await call("Mirrors/DeleteMirror", { name });
+      submit={async (send) => {
+        await send("Mirrors/DeleteMirror", { name });
         navigate(href(["mirrors"]));
         return `Deleted the mirror ${idOf(name)}`;
       }}

@@ -197,7 +197,7 @@ function MoreOptions(props: DraftProps): JSX.Element {
           name="throttle"
           label="Throttle for each node"
           placeholder="No limit"
-          error={throttleOf(draft) === undefined && "Enter a rate, as in 50 MB/s."}
+          error={throttleOf(draft) === undefined && "Enter a rate with its unit, as in 50 MB/s."}
         />
         <DraftField
           {...props}

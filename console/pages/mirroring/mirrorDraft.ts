@@ -2,7 +2,7 @@
 // The form of a new mirror, as a request and as a command. The command has no secret.
 import type { MirrorSecrets, MirrorSource_Mechanism, MirrorSpec } from "weir-api";
 
-import { parseBytes, parseCount } from "../../text/parse";
+import { parseByteRate, parseCount } from "../../text/parse";
 import { operands, weir } from "../../text/shell";
 import type { Word } from "../../text/shell";
 import { wordsOf } from "./mirrorParts";
@@ -58,7 +58,7 @@ export interface MirrorRequest {
 }
 
 export function throttleOf({ throttle }: MirrorDraft): string | undefined {
-  return throttle.trim() ? parseBytes(throttle.replace(/\/s\s*$/, "")) : "0";
+  return throttle.trim() ? parseByteRate(throttle) : "0";
 }
 
 export function replicationFactorOf({ replicationFactor }: MirrorDraft): number | undefined {
@@ -78,18 +78,22 @@ function groupsOf(typed: string): string[] {
     .filter(Boolean);
 }
 
-// What was typed into a field that is hidden again must not be sent.
+// What was typed into a field that is hidden again must not be sent, nor pasted spaces.
 function visibleOf(draft: MirrorDraft): MirrorDraft {
   const hasLogin = draft.mechanism !== "MECHANISM_UNSPECIFIED";
   return {
     ...draft,
+    user: draft.user.trim(),
+    tokenUrl: draft.tokenUrl.trim(),
+    registryUrl: draft.registryUrl.trim(),
+    registryUser: draft.registryUser.trim(),
     ...(!hasLogin && { user: "", password: "" }),
     ...(draft.mechanism !== "MECHANISM_OAUTHBEARER" && {
       tokenUrl: "",
       tokenScope: "",
       saslExtensions: "",
     }),
-    ...(!draft.registryUrl && { registryUser: "", registryPassword: "" }),
+    ...(!draft.registryUrl.trim() && { registryUser: "", registryPassword: "" }),
   };
 }
 

@@ -6,7 +6,6 @@ import type { MirrorTopic } from "weir-api";
 import { call } from "../../api/client";
 import { count, duration, idOf, plural } from "../../text/format";
 import { ActionDialog } from "../../ui/actions";
-import { Notice } from "../../ui/states";
 import type { Column } from "../../ui/Table";
 import { AccountReport } from "./AccountReport";
 import { PreviewTable, TopicsField, lagOf, topicCommand, wordsOf } from "./mirrorParts";
@@ -20,10 +19,6 @@ const COLUMNS: Column<MirrorTopic>[] = [
   { title: "Lag in time", isNumeric: true, cell: ({ lag_ms }) => duration(lag_ms) },
   { title: "Open transactions", isNumeric: true, cell: (topic) => count(topic.open_transactions) },
 ];
-
-function sumOf(topics: MirrorTopic[], of: (topic: MirrorTopic) => string | number): bigint {
-  return topics.reduce((sum, topic) => sum + BigInt(of(topic)), 0n);
-}
 
 function TopicTable({ topics }: { topics: MirrorTopic[] }): JSX.Element {
   const byLag = [...topics].sort((a, b) => Number(BigInt(b.lag) - BigInt(a.lag)));
@@ -39,9 +34,8 @@ export function PromoteDialog({ mirror, topic = "", onClose }: MirrorDialogProps
       title="Promote topics"
       submitLabel="Promote topics"
       command={topicCommand("promote", mirror, request.topics)}
-      preview={async (signal) => {
-        const dryRun = { ...request, validate_only: true };
-        const { topics } = await call("Mirrors/PromoteMirror", dryRun, signal);
+      preview={async (dryRun, signal) => {
+        const { topics } = await dryRun("Mirrors/PromoteMirror", request);
         const { account } = await call("Mirrors/AccountForMirror", request, signal);
         return (
           <>
@@ -56,8 +50,8 @@ export function PromoteDialog({ mirror, topic = "", onClose }: MirrorDialogProps
           </>
         );
       }}
-      submit={async () => {
-        const { topics } = await call("Mirrors/PromoteMirror", request);
+      submit={async (send) => {
+        const { topics } = await send("Mirrors/PromoteMirror", request);
         return `Promoting ${plural(topics.length, "topic")}`;
       }}
       onClose={onClose}
@@ -74,35 +68,16 @@ export function CancelPromotionDialog({ mirror, topic, onClose }: MirrorDialogPr
       title="Cancel promotion"
       submitLabel="Keep mirroring"
       command={topicCommand("promote", mirror, request.topics, "--cancel")}
-      preview={async (signal) => {
-        const dryRun = { ...request, validate_only: true };
-        const { topics } = await call("Mirrors/PromoteMirror", dryRun, signal);
+      preview={async (dryRun) => {
+        const { topics } = await dryRun("Mirrors/PromoteMirror", request);
         return `${plural(topics.length, "topic")} will stay read-only, and follow the source.`;
       }}
-      submit={async () => {
-        const { topics } = await call("Mirrors/PromoteMirror", request);
+      submit={async (send) => {
+        const { topics } = await send("Mirrors/PromoteMirror", request);
         return `Cancelled the promotion of ${plural(topics.length, "topic")}`;
       }}
       onClose={onClose}
     />
-  );
-}
-
-function Loss({ topics }: { topics: MirrorTopic[] }): JSX.Element {
-  const lag = sumOf(topics, (topic) => topic.lag);
-  const unknown = sumOf(topics, (topic) => topic.unknown_partition_count);
-  const open = sumOf(topics, (topic) => topic.open_transactions);
-  const longestMs = topics.reduce((most, topic) => Math.max(most, Number(topic.lag_ms)), 0);
-  return (
-    <>
-      {plural(topics.length, "topic")} will become writable at once, and may lack what the source
-      received in the last {duration(longestMs)}. When it last responded, it was{" "}
-      {plural(lag, "offset")} ahead.{" "}
-      {topics.some((topic) => topic.never_caught_up) &&
-        "The first copy is not known to be complete, so older records may be missing too. "}
-      {unknown > 0 && `That leaves out ${plural(unknown, "partition")} whose lag is not known. `}
-      {open > 0 && `${plural(open, "open transaction")} will be aborted. `}
-    </>
   );
 }
 
@@ -117,22 +92,21 @@ export function FailOverDialog({ mirror, topic = "", onClose }: MirrorDialogProp
       isDestructive
       confirmation={idOf(mirror.name)}
       command={topicCommand("failover", mirror, request.topics)}
-      preview={async (signal) => {
-        const dryRun = { ...request, validate_only: true };
-        const { topics, account } = await call("Mirrors/FailOverMirror", dryRun, signal);
+      preview={async (dryRun) => {
+        const { topics, account } = await dryRun("Mirrors/FailOverMirror", request);
         return (
           <>
-            <Notice tone="warning">
-              <Loss topics={topics} />
+            <p>
+              {plural(topics.length, "topic")} will become writable at once.{" "}
               {request.topics.length === 0 && FINISHES}
-            </Notice>
+            </p>
             <TopicTable topics={topics} />
             <AccountReport account={account} />
           </>
         );
       }}
-      submit={async () => {
-        const { topics } = await call("Mirrors/FailOverMirror", request);
+      submit={async (send) => {
+        const { topics } = await send("Mirrors/FailOverMirror", request);
         return `Failing over ${plural(topics.length, "topic")}`;
       }}
       onClose={onClose}

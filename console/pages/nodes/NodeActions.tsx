@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Node } from "weir-api";
 
-import { call } from "../../api/client";
-import { plural } from "../../text/format";
 import { weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { href, navigate } from "../../ui/location";
@@ -11,29 +9,25 @@ interface NodeAction {
   // Its label, and in lower case the subcommand of `weir node`.
   verb: "Drain" | "Undrain" | "Decommission" | "Remove";
   applies: (node: Node) => boolean;
-  effect: (node: Node) => string;
+  description: string;
   done: string;
   isDestructive?: boolean;
 }
 
-function emptying({ leader_count, replica_count }: Node): string {
-  return (
-    `Other nodes take over its ${plural(leader_count, "leader")} now, and its ` +
-    `${plural(replica_count, "replica")} a few at a time.`
-  );
-}
+const EMPTYING =
+  "Other nodes take over its leaders, and copy its replicas a few at a time from a replica that is online.";
 
 const ACTIONS: NodeAction[] = [
   {
     verb: "Drain",
     applies: ({ duty }) => duty === "serving",
-    effect: (node) => `${emptying(node)} It receives no new replicas until you undrain it.`,
+    description: `${EMPTYING} It receives no new replicas until you undrain it.`,
     done: "Draining",
   },
   {
     verb: "Undrain",
     applies: ({ duty }) => duty !== "serving",
-    effect: () =>
+    description:
       "The node can receive replicas and leaders again. Reassignments that have started " +
       "continue. Rebalance the cluster to move replicas back to it.",
     done: "Undrained",
@@ -41,8 +35,8 @@ const ACTIONS: NodeAction[] = [
   {
     verb: "Decommission",
     applies: ({ duty }) => duty !== "decommissioning",
-    effect: (node) =>
-      `${emptying(node)} Once it is empty it cannot register again: stop its process then, ` +
+    description:
+      `${EMPTYING} Once it is empty it cannot register again: stop its process then, ` +
       "and remove it.",
     done: "Decommissioning",
     isDestructive: true,
@@ -50,14 +44,14 @@ const ACTIONS: NodeAction[] = [
   {
     verb: "Remove",
     applies: ({ state, replica_count }) => state === "fenced" && replica_count === 0,
-    effect: () => "The node is offline and holds no replicas. The cluster will forget it.",
+    description: "The node is offline and holds no replicas. The cluster will forget it.",
     done: "Removed",
     isDestructive: true,
   },
 ];
 
 function NodeDialog(props: { action: NodeAction; node: Node; onClose: () => void }): JSX.Element {
-  const { verb, effect, done, isDestructive } = props.action;
+  const { verb, description, done, isDestructive } = props.action;
   const { name, node_id } = props.node;
   const method = `Nodes/${verb}Node` as const;
   return (
@@ -68,12 +62,12 @@ function NodeDialog(props: { action: NodeAction; node: Node; onClose: () => void
       confirmation={verb === "Decommission" ? String(node_id) : undefined}
       onClose={props.onClose}
       command={weir("node", verb.toLowerCase(), node_id)}
-      preview={async (signal) => {
-        await call(method, { name, validate_only: true }, signal);
-        return <p>{effect(props.node)}</p>;
+      preview={async (dryRun) => {
+        await dryRun(method, { name });
+        return <p>{description}</p>;
       }}
-      submit={async () => {
-        await call(method, { name });
+      submit={async (send) => {
+        await send(method, { name });
         if (verb === "Remove") navigate(href(["nodes"]));
         return `${done} node ${node_id}`;
       }}

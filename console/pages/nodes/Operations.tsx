@@ -3,9 +3,17 @@
 import { useState } from "react";
 import type { Operation } from "weir-api";
 
-import { call } from "../../api/client";
 import { useQuery } from "../../api/query";
-import { byteRate, bytes, count, duration, idOf, plural, timestamp } from "../../text/format";
+import {
+  byteRate,
+  bytes,
+  count,
+  duration,
+  exactBytes,
+  idOf,
+  plural,
+  timestamp,
+} from "../../text/format";
 import { weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { Button } from "../../ui/controls";
@@ -47,8 +55,8 @@ function CancelDialog({ operation, onClose }: OperationDialogProps): JSX.Element
       isDestructive
       onClose={onClose}
       command={weir("operation", "cancel", idOf(name))}
-      preview={async (signal) => {
-        await call("Operations/CancelOperation", { name, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Operations/CancelOperation", { name });
         return (
           <p>
             Partitions that have been reassigned stay where they are.{" "}
@@ -58,8 +66,8 @@ function CancelDialog({ operation, onClose }: OperationDialogProps): JSX.Element
           </p>
         );
       }}
-      submit={async () => {
-        await call("Operations/CancelOperation", { name });
+      submit={async (send) => {
+        await send("Operations/CancelOperation", { name });
         return `Cancelled operation ${idOf(name)}`;
       }}
     >
@@ -70,7 +78,7 @@ function CancelDialog({ operation, onClose }: OperationDialogProps): JSX.Element
 
 function ThrottleDialog({ operation, onClose }: OperationDialogProps): JSX.Element {
   const { name, pace } = operation;
-  const [typed, setTyped] = useState(pace?.bytes_per_second ?? "");
+  const [typed, setTyped] = useState(pace ? exactBytes(pace.bytes_per_second) : "");
   const rate = parseThrottle(typed);
   return (
     <ActionDialog
@@ -79,8 +87,8 @@ function ThrottleDialog({ operation, onClose }: OperationDialogProps): JSX.Eleme
       isReady={rate !== undefined}
       onClose={onClose}
       command={weir("operation", "throttle", idOf(name), rate ?? "RATE")}
-      submit={async () => {
-        await call("Operations/UpdateOperation", {
+      submit={async (send) => {
+        await send("Operations/UpdateOperation", {
           operation: { name, pace: { bytes_per_second: rate } },
         });
         return `Throttled to ${byteRate(rate ?? 0)}`;

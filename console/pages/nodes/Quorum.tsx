@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DescribeQuorumResponse, DescribeQuorumResponse_Voter as Voter } from "weir-api";
 
-import { call } from "../../api/client";
 import { useQuery } from "../../api/query";
 import { NONE, count, duration } from "../../text/format";
 import { weir } from "../../text/shell";
@@ -26,12 +25,12 @@ function TransferDialog({ id, onClose }: { id: number; onClose: () => void }): J
       submitLabel="Transfer leadership"
       onClose={onClose}
       command={weir("quorum", "transfer", id)}
-      preview={async (signal) => {
-        await call("Cluster/TransferLeadership", { ...request, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Cluster/TransferLeadership", request);
         return <p>Metadata changes pause for a moment. Producers and consumers continue.</p>;
       }}
-      submit={async () => {
-        await call("Cluster/TransferLeadership", request);
+      submit={async (send) => {
+        await send("Cluster/TransferLeadership", request);
         return `Transferred leadership to controller ${id}`;
       }}
     />

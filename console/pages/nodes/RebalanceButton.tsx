@@ -3,10 +3,9 @@ import { useRef, useState } from "react";
 import type { PartitionMove, RebalancePlan, RebalancePlan_Load } from "weir-api";
 import type { RebalancePlan_Node } from "weir-api";
 
-import { call } from "../../api/client";
 import { byteRate, bytes, count, duration, idOf, plural } from "../../text/format";
 import type { Integer } from "../../text/format";
-import { parseBytes } from "../../text/parse";
+import { parseByteRate } from "../../text/parse";
 import { weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { Checkbox, TextField } from "../../ui/controls";
@@ -19,7 +18,7 @@ import { NodeLinks, PartitionLink } from "./replicas";
 const MOVES_SHOWN = 100;
 
 export function parseThrottle(text: string): string | undefined {
-  const rate = parseBytes(text.replace(/\/s\s*$/, ""));
+  const rate = parseByteRate(text);
   return rate !== undefined && BigInt(rate) >= 1024n ? rate : undefined;
 }
 
@@ -31,7 +30,7 @@ export function ThrottleField(props: {
     <TextField
       label="Throttle"
       hint="Bytes per second that each node may send, and may receive, such as 100 MB"
-      error={!parseThrottle(props.value) && "Enter a rate of at least 1 KiB, such as 100 MB."}
+      error={!parseThrottle(props.value) && "Enter at least 1 KiB, with a unit, as in 100 MB."}
       {...props}
     />
   );
@@ -125,19 +124,15 @@ function RebalanceDialog({ onClose }: { onClose: () => void }): JSX.Element {
         ["cluster", "rebalance", "--throttle", rate ?? "RATE"],
         leadersOnly && "--leaders-only",
       )}
-      preview={async (signal) => {
-        const { plan } = await call(
-          "Operations/Rebalance",
-          { ...request, validate_only: true },
-          signal,
-        );
+      preview={async (dryRun) => {
+        const { plan } = await dryRun("Operations/Rebalance", request);
         approvedBytes.current = BigInt(plan?.copy_bytes ?? 0);
         return plan && <Plan plan={plan} />;
       }}
-      submit={async () => {
+      submit={async (send) => {
         // The cluster plans anew. Like the command, this allows for growth since the preview.
         const max_copy_bytes = String((approvedBytes.current * 5n) / 4n + 2n ** 30n);
-        const { operation } = await call("Operations/Rebalance", { ...request, max_copy_bytes });
+        const { operation } = await send("Operations/Rebalance", { ...request, max_copy_bytes });
         return operation ? `Started operation ${idOf(operation)}` : "The cluster is balanced";
       }}
     >

@@ -2,7 +2,7 @@
 import type { ReactNode } from "react";
 import type { PurgeQueueResponse, RedriveRange } from "weir-api";
 
-import { call } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
@@ -20,14 +20,15 @@ function purgedRecords({ partitions }: PurgeQueueResponse): string {
 
 export function PurgeDialog({ queue, onClose }: QueueDialogProps): JSX.Element {
   const name = `queues/${queue}`;
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
-    const purged = await call("Queues/PurgeQueue", { name, validate_only: true }, signal);
+  const preview = async (dryRun: Call): Promise<ReactNode> => {
+    const { effect } = await dryRun("Queues/PurgeQueue", { name });
     return (
-      <Notice tone="warning">
-        <bdi className="mono">{queue}</bdi> will discard {purgedRecords(purged)}, including those in
-        flight and the delayed ones. They do not become dead letters, and stay in their topics for
-        other groups.
-      </Notice>
+      <p>
+        {effect?.losses.length === 0
+          ? "There is nothing to discard."
+          : "They do not become dead letters, and stay in their topics for other groups."}{" "}
+        Records that arrive from now on stay in the queue.
+      </p>
     );
   };
   return (
@@ -38,7 +39,7 @@ export function PurgeDialog({ queue, onClose }: QueueDialogProps): JSX.Element {
       confirmation={queue}
       command={weir("queue", "purge", operands(queue))}
       preview={preview}
-      submit={async () => `Purged ${purgedRecords(await call("Queues/PurgeQueue", { name }))}`}
+      submit={async (send) => `Purged ${purgedRecords(await send("Queues/PurgeQueue", { name }))}`}
       onClose={onClose}
     />
   );
@@ -46,8 +47,8 @@ export function PurgeDialog({ queue, onClose }: QueueDialogProps): JSX.Element {
 
 export function RedriveDialog({ queue, onClose }: QueueDialogProps): JSX.Element {
   const name = `queues/${queue}`;
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
-    const found = await call("Queues/RedriveQueue", { name, validate_only: true }, signal);
+  const preview = async (dryRun: Call): Promise<ReactNode> => {
+    const found = await dryRun("Queues/RedriveQueue", { name });
     const isPartial = found.remaining.length > 0;
     if (!isPartial && found.redriven_count === "0" && found.skipped_count === "0") {
       throw new Error(`${found.dead_letter_topic} has no dead letters left to send back.`);
@@ -66,11 +67,11 @@ export function RedriveDialog({ queue, onClose }: QueueDialogProps): JSX.Element
       </>
     );
   };
-  const submit = async (): Promise<string> => {
+  const submit = async (send: Call): Promise<string> => {
     let sent = BigInt(0);
     let remaining: RedriveRange[] = [];
     do {
-      const step = await call("Queues/RedriveQueue", { name, remaining });
+      const step = await send("Queues/RedriveQueue", { name, remaining });
       sent += BigInt(step.redriven_count);
       remaining = [...step.remaining];
     } while (remaining.length > 0);

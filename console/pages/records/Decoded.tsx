@@ -12,9 +12,8 @@ import type { Part } from "./payload";
 import { InlinePayload } from "./PayloadView";
 
 // As in "Avro, id 7".
-function labelOf({ type, schema_id, is_ambiguous }: DecodedField): string {
-  const doubt = is_ambiguous ? " (schema is a guess)" : "";
-  return `${type ? formatName(type) : "Schema"}, id ${schema_id}${doubt}`;
+function labelOf({ type, schema_id }: DecodedField): string {
+  return `${type ? formatName(type) : "Schema"}, id ${schema_id}`;
 }
 
 // A key or a value in a row of a list.
@@ -54,6 +53,9 @@ export function SchemaLine({ decoded, subject }: SchemaLineProps): JSX.Element {
   const versions = data?.versions ?? [];
   const own = versions.find((each) => each.subject === contextOf(each.subject) + subject);
   const shown = own ?? versions[0];
+  const notice = decoded.error && <Notice tone="warning">Not decoded: {decoded.error}</Notice>;
+  // The record may mean another schema than that of its id.
+  if (decoded.is_ambiguous) return <>{notice}</>;
   return (
     <>
       <p>
@@ -64,7 +66,7 @@ export function SchemaLine({ decoded, subject }: SchemaLineProps): JSX.Element {
           </SubjectLink>
         )}
       </p>
-      {decoded.error && <Notice tone="warning">Not decoded: {decoded.error}</Notice>}
+      {notice}
     </>
   );
 }

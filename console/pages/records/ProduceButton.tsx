@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { ReactNode } from "react";
 import type { Record as ApiRecord } from "weir-api";
 
-import { call } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { useQuery } from "../../api/query";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { Checkbox, Field, SelectField, TextField } from "../../ui/controls";
@@ -139,9 +139,8 @@ export function ProduceDialog({ topic: origin, record, onClose }: ProduceDialogP
     valueSchema: encodesValue ? valueSchema : undefined,
   };
   const isWrong = isValueWrong || isPartitionWrong || isSchemaWrong || headers.some(headerError);
-  const checkEncoding = async (signal: AbortSignal): Promise<ReactNode> => {
-    const dryRun = { ...produceRequest(topic, draft), validate_only: true };
-    await call("Records/ProduceRecord", dryRun, signal);
+  const checkEncoding = async (dryRun: Call): Promise<ReactNode> => {
+    await dryRun("Records/ProduceRecord", produceRequest(topic, draft));
     return <p className="muted">The JSON fits the schema.</p>;
   };
 
@@ -156,6 +155,7 @@ export function ProduceDialog({ topic: origin, record, onClose }: ProduceDialogP
       command={produceCommand(topic, draft)}
       preview={encodesKey || encodesValue ? checkEncoding : undefined}
       submit={() => produce(produceRequest(topic, draft))}
+      maybeDone="The record may have been written. Look for it in the topic before you produce it again, or it may be there twice."
       onClose={onClose}
     >
       {record && (

@@ -7,7 +7,6 @@ import { setParameters } from "../../ui/location";
 import {
   OFFSET_ERROR,
   PARTITION_ERROR,
-  TIME_ERROR,
   anHourAgo,
   localTime,
   parseOffset,
@@ -16,6 +15,7 @@ import {
 } from "./positions";
 import { COMPARISONS, PARTS, STARTS, isInJson, isUntilWrong, needsOperand } from "./search";
 import type { Search } from "./search";
+import { TimeField } from "./TimeField";
 
 const TYPING_PAUSE_MS = 300;
 
@@ -30,8 +30,11 @@ interface ParameterFieldProps extends Omit<ComponentProps<typeof TextField>, "on
 }
 
 // Edits a parameter of the URL shortly after the last key, since every change starts a search.
-function ParameterField(props: ParameterFieldProps): JSX.Element {
-  const { name, value, toParameter = String, ...rest } = props;
+function useTyping(
+  name: keyof Search,
+  value: string,
+  toParameter: (typed: string) => string = String,
+): { value: string; onChange: (typed: string) => void } {
   const [typed, setTyped] = useState<string>();
   useEffect(() => {
     if (typed === undefined) return undefined;
@@ -39,35 +42,36 @@ function ParameterField(props: ParameterFieldProps): JSX.Element {
     const timer = setTimeout(() => change({ [name]: toParameter(typed) }), TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
   }, [name, typed, value, toParameter]);
-  return <TextField {...rest} value={typed ?? value} onChange={setTyped} />;
+  return { value: typed ?? value, onChange: setTyped };
+}
+
+function ParameterField({ name, value, toParameter, ...rest }: ParameterFieldProps): JSX.Element {
+  return <TextField {...rest} {...useTyping(name, value, toParameter)} />;
 }
 
 function trimmed(typed: string): string {
   return typed.trim();
 }
 
+// What is no time yet goes into the URL too, so that it stays in the field and stops the search.
 function utcOf(typed: string): string {
-  return parseTime(typed)?.toISOString() ?? "";
+  return parseTime(typed)?.toISOString() ?? typed;
+}
+
+function localOf(parameter: string): string {
+  const time = parseTime(parameter);
+  return time ? localTime(time) : parameter;
 }
 
 function TimeFields({ search }: { search: Search }): JSX.Element {
-  const [from, until] = [parseTime(search.at), parseTime(search.until)];
-  const shared = { type: "datetime-local", step: 1, toParameter: utcOf };
   return (
     <>
-      <ParameterField
-        {...shared}
-        name="at"
-        label="Time"
-        error={!from && TIME_ERROR}
-        value={from ? localTime(from) : ""}
-      />
-      <ParameterField
-        {...shared}
-        name="until"
+      <TimeField label="Time" {...useTyping("at", localOf(search.at), utcOf)} />
+      <TimeField
         label="Until (optional)"
+        isOptional
         error={isUntilWrong(search) && "Enter a time after the start."}
-        value={until ? localTime(until) : ""}
+        {...useTyping("until", localOf(search.until), utcOf)}
       />
     </>
   );

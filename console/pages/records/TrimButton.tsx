@@ -4,8 +4,8 @@ import { useState } from "react";
 import type { ReactNode } from "react";
 import type { TrimRecordsResponse_Partition as Trimmed } from "weir-api";
 
-import { call } from "../../api/client";
 import type { RequestOf } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { count, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { timeZoneHint } from "../../text/timeZone";
@@ -15,14 +15,8 @@ import { Notice } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { parsePartitions } from "../groups/partitionLists";
-import {
-  OFFSET_ERROR,
-  TIME_ERROR,
-  anHourAgo,
-  localTime,
-  parseOffset,
-  parseTime,
-} from "./positions";
+import { OFFSET_ERROR, anHourAgo, localTime, parseOffset, parseTime } from "./positions";
+import { TimeField } from "./TimeField";
 
 const TARGETS = {
   time: "Records before a time",
@@ -33,37 +27,21 @@ type Target = keyof typeof TARGETS;
 
 const PREVIEW_ROWS_MAX = 200;
 
-function deletedIn(partition: Trimmed): bigint {
-  return BigInt(partition.new_log_start_offset) - BigInt(partition.old_log_start_offset);
-}
-
 const COLUMNS: Column<Trimmed>[] = [
   { title: "Partition", isNumeric: true, cell: (row) => row.partition },
   { title: "Starts at", isNumeric: true, cell: (row) => count(row.old_log_start_offset) },
   { title: "Will start at", isNumeric: true, cell: (row) => count(row.new_log_start_offset) },
-  { title: "Deleted", isNumeric: true, cell: (row) => count(deletedIn(row)) },
 ];
 
-// Transaction markers and compacted records have offsets too, so the count is an upper bound.
-function amountIn(changed: Trimmed[]): string {
-  const offsets = changed.reduce((sum, partition) => sum + deletedIn(partition), 0n);
-  return `up to ${plural(offsets, "record")} from ${plural(changed.length, "partition")}`;
-}
-
 function changedOf(partitions: Trimmed[]): Trimmed[] {
-  return partitions.filter((partition) => deletedIn(partition) > 0n);
+  return partitions.filter((row) => row.new_log_start_offset !== row.old_log_start_offset);
 }
 
-function TrimPreview({ changed, target }: { changed: Trimmed[]; target: Target }): JSX.Element {
-  const meanwhile = target === "end" && " Records that arrive before you confirm are deleted too.";
-  if (changed.length === 0) {
-    return <Notice tone="neutral">There is nothing to delete.{meanwhile}</Notice>;
-  }
+function TrimPreview({ changed }: { changed: Trimmed[] }): JSX.Element {
+  if (changed.length === 0) return <Notice tone="neutral">There is nothing to delete.</Notice>;
   return (
     <>
-      <Notice tone="warning">
-        This deletes {amountIn(changed)} and cannot be undone.{meanwhile}
-      </Notice>
+      <p>It cannot be undone. Records that arrive from now on stay.</p>
       <Table
         label="Preview"
         columns={COLUMNS}
@@ -107,13 +85,15 @@ function TrimDialog({ topic, onClose }: { topic: string; onClose: () => void }):
     operands(topic),
   );
 
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
-    const plan = await call("Records/TrimRecords", { ...request, validate_only: true }, signal);
-    return <TrimPreview changed={changedOf(plan.partitions)} target={target} />;
+  const preview = async (dryRun: Call): Promise<ReactNode> => {
+    const plan = await dryRun("Records/TrimRecords", request);
+    return <TrimPreview changed={changedOf(plan.partitions)} />;
   };
-  const submit = async (): Promise<string> => {
-    const changed = changedOf((await call("Records/TrimRecords", request)).partitions);
-    return changed.length > 0 ? `Deleted ${amountIn(changed)}` : "Nothing was deleted";
+  const submit = async (send: Call): Promise<string> => {
+    const changed = changedOf((await send("Records/TrimRecords", request)).partitions);
+    return changed.length > 0
+      ? `Trimmed ${plural(changed.length, "partition")}`
+      : "Nothing was deleted";
   };
 
   return (
@@ -131,15 +111,7 @@ function TrimDialog({ topic, onClose }: { topic: string; onClose: () => void }):
       <div className="fields">
         <SelectField label="Delete" options={TARGETS} value={target} onChange={setTarget} />
         {target === "time" && (
-          <TextField
-            label="Time"
-            type="datetime-local"
-            step={1}
-            hint={timeZoneHint()}
-            error={!boundary && TIME_ERROR}
-            value={time}
-            onChange={setTime}
-          />
+          <TimeField label="Time" hint={timeZoneHint()} value={time} onChange={setTime} />
         )}
         {target === "offset" && (
           <TextField

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Partitions, offsets and times as people type them. Each is undefined if the text is none.
 import { timestamp } from "../../text/format";
-import { instantOf } from "../../text/timeZone";
+import { instantsOf } from "../../text/timeZone";
 
 const OFFSET_MAX = 2n ** 63n - 1n;
 
 export const PARTITION_ERROR = "Enter a partition's number.";
 export const OFFSET_ERROR = "Enter a whole number, 0 or more.";
-export const TIME_ERROR = "Enter a date and time in 1970 or later.";
 
 export function parsePartition(text: string): number | undefined {
   return /^\d{1,5}$/.test(text.trim()) ? Number(text) : undefined;
@@ -19,9 +18,31 @@ export function parseOffset(text: string): string | undefined {
   return /^\d+$/.test(digits) && BigInt(digits) <= OFFSET_MAX ? String(BigInt(digits)) : undefined;
 }
 
+// Date's own parser would take "7" for July 2001, and 30 February for a day in March.
+function readingsOf(text: string): Date[] {
+  const match =
+    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/.exec(
+      text.toUpperCase(),
+    );
+  if (!match) return [];
+  const [, date, time = "00:00", zone] = match;
+  const wall = new Date(`${date}T${time}Z`);
+  if (!wall.toJSON()?.startsWith(date)) return [];
+  return zone ? [new Date(`${date}T${time}${zone}`)] : instantsOf(wall);
+}
+
+// Without a zone, as from a datetime-local input, it is in the chosen one.
 export function parseTime(text: string): Date | undefined {
-  const time = instantOf(text);
-  return time.getTime() >= 0 && time.getUTCFullYear() <= 9999 ? time : undefined;
+  const [time, other] = readingsOf(text);
+  return !other && time?.getTime() >= 0 && time.getUTCFullYear() <= 9999 ? time : undefined;
+}
+
+export function timeError(text: string): string | false {
+  if (parseTime(text)) return false;
+  const [first] = readingsOf(`${text}Z`);
+  return first?.getTime() >= 0 && instantsOf(first).length !== 1
+    ? "The clocks change then, so this time occurs twice or never. Select Show times in UTC."
+    : "Enter both a date and a time, in 1970 or later.";
 }
 
 // The value of a datetime-local input.

@@ -2,7 +2,6 @@
 import { useState } from "react";
 import type { RouteRule } from "weir-api";
 
-import { call } from "../../api/client";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { Button, Checkbox, TextField } from "../../ui/controls";
@@ -79,13 +78,13 @@ function CreateRouteDialog({ onClose }: { onClose: () => void }): JSX.Element {
       submitLabel="Create route"
       command={command}
       isReady={Boolean(name && source && rules.every((rule) => rule.pattern && rule.target))}
-      preview={async (signal) => {
-        await call("Routes/CreateRoute", { ...request, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Routes/CreateRoute", request);
         const which = isFromBeginning ? "all records" : "new records";
         return `The route will read ${which} of ${source}, with your rights.`;
       }}
-      submit={async () => {
-        await call("Routes/CreateRoute", request);
+      submit={async (send) => {
+        await send("Routes/CreateRoute", request);
         navigate(href(["routes", name]));
         return `Created the route ${name}`;
       }}
@@ -102,7 +101,7 @@ function CreateRouteDialog({ onClose }: { onClose: () => void }): JSX.Element {
       <RuleFields rules={rules} onChange={setRules} />
       <TextField
         label="Target for invalid records"
-        hint="Optional. Without one, records whose value is not JSON are only counted."
+        hint="Optional. Without one, a record that names a schema and cannot be decoded holds the route, and other values that are not JSON are only counted."
         value={invalidTarget}
         onChange={(value) => setInvalidTarget(value.trim())}
       />

@@ -25,6 +25,14 @@ const RECORD_COUNT = 50;
 
 function Verdict({ result }: { result: Result }): JSX.Element {
   if (result.too_large) return <Badge tone="warning">Too large to test</Badge>;
+  if (result.hold_reason) {
+    return (
+      <div className="described">
+        <Badge tone="bad">Held</Badge>
+        <small className="muted">{result.hold_reason}</small>
+      </div>
+    );
+  }
   if (result.invalid) return <Badge tone="warning">Not JSON</Badge>;
   return result.matched_rules.length ? <Badge tone="good">Match</Badge> : <Badge>No match</Badge>;
 }

@@ -2,7 +2,6 @@
 import { useState } from "react";
 import type { Route, RoutePartition } from "weir-api";
 
-import { call } from "../../api/client";
 import { idOf, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
@@ -40,12 +39,12 @@ function SwitchDialog({ route, verb, onClose }: DialogProps & { verb: Verb }): J
       title={`${label} route`}
       submitLabel={`${label} route`}
       command={weir("route", verb, operands(idOf(name)))}
-      preview={async (signal) => {
-        await call(method, { name, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun(method, { name });
         return effect;
       }}
-      submit={async () => {
-        await call(method, { name });
+      submit={async (send) => {
+        await send(method, { name });
         return `${done} the route ${idOf(name)}`;
       }}
       onClose={onClose}
@@ -61,17 +60,12 @@ function DeleteDialog({ route, onClose }: DialogProps): JSX.Element {
       submitLabel="Delete route"
       isDestructive
       command={weir("route", "delete", operands(idOf(name)))}
-      preview={async (signal) => {
-        await call("Routes/DeleteRoute", { name, validate_only: true }, signal);
-        return (
-          <Notice tone="warning">
-            The route stops and loses its position, so it never routes the rest of {route.source}.
-            The records in its targets stay.
-          </Notice>
-        );
+      preview={async (dryRun) => {
+        await dryRun("Routes/DeleteRoute", { name });
+        return <p>The records in its targets stay.</p>;
       }}
-      submit={async () => {
-        await call("Routes/DeleteRoute", { name });
+      submit={async (send) => {
+        await send("Routes/DeleteRoute", { name });
         navigate(href(["routes"]));
         return `Deleted the route ${idOf(name)}`;
       }}
@@ -102,8 +96,8 @@ function SkipDialog({ route, held, onClose }: DialogProps & HeldProps): JSX.Elem
       submitLabel="Skip records"
       isDestructive
       command={weir("route", "skip", operands(idOf(name)))}
-      preview={async (signal) => {
-        await call("Routes/SkipRouteRecords", { name, ranges, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Routes/SkipRouteRecords", { name, ranges });
         return (
           <Notice tone="warning">
             The route goes on without {records}, which {route.source} keeps.
@@ -117,8 +111,8 @@ function SkipDialog({ route, held, onClose }: DialogProps & HeldProps): JSX.Elem
           </Notice>
         );
       }}
-      submit={async () => {
-        await call("Routes/SkipRouteRecords", { name, ranges });
+      submit={async (send) => {
+        await send("Routes/SkipRouteRecords", { name, ranges });
         return `Skipped ${records}`;
       }}
       onClose={onClose}

@@ -2,9 +2,10 @@
 // Soft-deletes a subject or a version, or destroys one that is soft-deleted already.
 import { useState } from "react";
 import type { ReactNode } from "react";
-import type { DeleteSchemasResponse, ProducedSchema, SchemaVersion } from "weir-api";
+import type { ProducedSchema, SchemaVersion } from "weir-api";
 
 import { call } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { count, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
@@ -27,24 +28,6 @@ function listed(noun: string, items: (number | string)[]): string {
   return `${noun}${items.length === 1 ? "" : "s"} ${items.slice(0, LISTED_MAX).join(", ")}${more}`;
 }
 
-function Destruction({ planned }: { planned: DeleteSchemasResponse }): JSX.Element {
-  const ids = planned.destroyed_ids;
-  return (
-    <>
-      <p>This deletes {listed("version", planned.versions)}, and cannot be undone.</p>
-      {ids.length > 0 ? (
-        <Notice tone="warning">
-          It destroys the {listed("schema id", ids)}. Records that carry{" "}
-          {ids.length === 1 ? "it" : "one of them"} can no longer be decoded. If an import or a
-          mirror brings the same id, they are misread.
-        </Notice>
-      ) : (
-        <p>It destroys no schema id, because other versions have the same schemas.</p>
-      )}
-    </>
-  );
-}
-
 function RecentUse({ uses }: { uses: ProducedSchema[] }): JSX.Element | null {
   if (uses.length === 0) return null;
   const versions = [...new Set(uses.map(({ version }) => version))].sort((a, b) => a - b);
@@ -65,28 +48,30 @@ function DeleteDialog(props: DeleteProps & { onClose: () => void }): JSX.Element
   const request = { subject, version: isWholeSubject ? 0 : of.version, permanent };
   const what = isWholeSubject ? "subject" : `version ${of.version}`;
 
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
+  const preview = async (dryRun: Call, signal: AbortSignal): Promise<ReactNode> => {
     const [planned, usage] = await Promise.all([
-      call("Schemas/DeleteSchemas", { ...request, validate_only: true }, signal),
+      dryRun("Schemas/DeleteSchemas", request),
       call("SchemaUsage/ListSchemaUsage", { subject }, signal),
     ]);
     return (
       <>
         {permanent ? (
-          <Destruction planned={planned} />
+          <p>
+            It cannot be undone. If an import or a mirror brings a destroyed id again, older records
+            are misread.
+          </p>
         ) : (
           <p>
-            This soft-deletes {listed("version", planned.versions)}. A soft-deleted version is
-            hidden from clients’ lists and from compatibility checks, but its records can still be
-            decoded.
+            A soft-deleted version is hidden from clients’ lists and from compatibility checks, but
+            its records can still be decoded.
           </p>
         )}
         <RecentUse uses={usage.schemas.filter((use) => planned.versions.includes(use.version))} />
       </>
     );
   };
-  const submit = async (): Promise<string> => {
-    const { versions } = await call("Schemas/DeleteSchemas", request);
+  const submit = async (send: Call): Promise<string> => {
+    const { versions } = await send("Schemas/DeleteSchemas", request);
     if (permanent && props.isAll) navigate(href(["schemas"]));
     return `${permanent ? "Destroyed" : "Soft-deleted"} ${plural(versions.length, "version")}`;
   };

@@ -5,6 +5,7 @@ import type { ReactNode } from "react";
 import type { TestCompatibilityResponse } from "weir-api";
 
 import { ApiError, call } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { Checkbox, TextField } from "../../ui/controls";
 import { href, navigate } from "../../ui/location";
@@ -39,11 +40,12 @@ function RegisterDialog(props: RegisterProps & { onClose: () => void }): JSX.Ele
     setConflict([command, tested]);
     throw new Error(verdictOf(tested));
   };
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
-    const dryRun = { subject, schema, normalize, validate_only: true };
-    const { created, version } = await call("Schemas/RegisterSchema", dryRun, signal).catch(
-      (thrown) => explain(ApiError.from(thrown), signal),
-    );
+  const preview = async (dryRun: Call, signal: AbortSignal): Promise<ReactNode> => {
+    const { created, version } = await dryRun("Schemas/RegisterSchema", {
+      subject,
+      schema,
+      normalize,
+    }).catch((thrown) => explain(ApiError.from(thrown), signal));
     return (
       <p>
         {created
@@ -52,8 +54,8 @@ function RegisterDialog(props: RegisterProps & { onClose: () => void }): JSX.Ele
       </p>
     );
   };
-  const submit = async (): Promise<string> => {
-    const registered = await call("Schemas/RegisterSchema", { subject, schema, normalize });
+  const submit = async (send: Call): Promise<string> => {
+    const registered = await send("Schemas/RegisterSchema", { subject, schema, normalize });
     const { version, id, subject: canonical = subject } = registered.version ?? {};
     navigate(href(["schemas", canonical], { version: String(version) }));
     return `${registered.created ? "Registered" : "Found"} version ${version}, with the id ${id}`;

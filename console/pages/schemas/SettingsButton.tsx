@@ -4,7 +4,7 @@ import { useState } from "react";
 import type { ReactNode } from "react";
 import type { GetSchemaSettingsResponse } from "weir-api";
 
-import { call } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { useQuery } from "../../api/query";
 import { ActionButton, ActionDialog, Dialog } from "../../ui/actions";
 import { Checkbox, SelectField } from "../../ui/controls";
@@ -35,9 +35,8 @@ function SettingsForm(props: DialogProps & { current: GetSchemaSettingsResponse 
   const startsImport = changed.includes("mode") && values.mode === "IMPORT";
   const change = { subject, values, changed, force: startsImport && isForced };
 
-  const preview = async (signal: AbortSignal): Promise<ReactNode> => {
-    const dryRun = { ...updateRequest(change), validate_only: true };
-    const after = effectiveOf(await call("Schemas/UpdateSchemaSettings", dryRun, signal));
+  const preview = async (dryRun: Call): Promise<ReactNode> => {
+    const after = effectiveOf(await dryRun("Schemas/UpdateSchemaSettings", updateRequest(change)));
     const effect = (key: Key): string =>
       before[key] === after[key] ? `Stays ${after[key]}` : `${before[key]} → ${after[key]}`;
     const items = Object.fromEntries(changed.map((key) => [SETTINGS[key].label, effect(key)]));
@@ -68,8 +67,8 @@ function SettingsForm(props: DialogProps & { current: GetSchemaSettingsResponse 
       isReady={changed.length > 0}
       command={updateCommand(change)}
       preview={preview}
-      submit={async () => {
-        await call("Schemas/UpdateSchemaSettings", updateRequest(change));
+      submit={async (send) => {
+        await send("Schemas/UpdateSchemaSettings", updateRequest(change));
         return "Changed the settings";
       }}
       onClose={props.onClose}

@@ -2,7 +2,6 @@
 import { useState } from "react";
 import type { Acl } from "weir-api";
 
-import { call } from "../../api/client";
 import { plural } from "../../text/format";
 import { weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
@@ -19,6 +18,7 @@ import {
   wordOf,
 } from "./aclWords";
 import type { ResourceType } from "./aclWords";
+import { useUnusualNames } from "./unusualNames";
 
 export interface AclDraft {
   principal: string;
@@ -63,6 +63,7 @@ export function AddAclDialog(props: { draft: AclDraft; onClose: () => void }): J
     operation: operationOf(operation),
     permission: permission === "allow" ? "PERMISSION_ALLOW" : "PERMISSION_DENY",
   }));
+  const { allow_unusual_names, flag, remedy } = useUnusualNames(principal, type, name);
   const isComplete = Boolean(principal && pattern.resource_name) && acls.length > 0;
   return (
     <ActionDialog
@@ -74,9 +75,11 @@ export function AddAclDialog(props: { draft: AclDraft; onClose: () => void }): J
         ["acl", permission, principal || "PRINCIPAL", operations.join(",") || "OPERATION"],
         pattern.resource_name ? resourceWord(pattern) : `${type}:NAME`,
         host !== "*" && `--host=${host}`,
+        flag,
       )}
-      preview={async (signal) => {
-        await call("Acls/CreateAcls", { acls, validate_only: true }, signal);
+      remedy={remedy}
+      preview={async (dryRun) => {
+        await dryRun("Acls/CreateAcls", { acls, allow_unusual_names });
         return (
           permission === "deny" && (
             <Notice tone="warning">
@@ -85,8 +88,8 @@ export function AddAclDialog(props: { draft: AclDraft; onClose: () => void }): J
           )
         );
       }}
-      submit={async () => {
-        await call("Acls/CreateAcls", { acls });
+      submit={async (send) => {
+        await send("Acls/CreateAcls", { acls, allow_unusual_names });
         return `Added ${plural(acls.length, "ACL")}`;
       }}
     >
@@ -162,12 +165,8 @@ export function DeleteAclDialog({ acl, onClose }: { acl: Acl; onClose: () => voi
         ["acl", "delete", acl.principal, wordOf(acl.operation), resourceWord(acl)],
         ["--permission", wordOf(acl.permission), `--host=${acl.host}`],
       )}
-      preview={async (signal) => {
-        const { removed } = await call(
-          "Acls/DeleteAcls",
-          { ...request, validate_only: true },
-          signal,
-        );
+      preview={async (dryRun) => {
+        const { removed } = await dryRun("Acls/DeleteAcls", request);
         return (
           <>
             <AclTable label="ACLs to delete" acls={removed} empty="This ACL no longer exists." />
@@ -179,8 +178,8 @@ export function DeleteAclDialog({ acl, onClose }: { acl: Acl; onClose: () => voi
           </>
         );
       }}
-      submit={async () => {
-        const { removed_count } = await call("Acls/DeleteAcls", request);
+      submit={async (send) => {
+        const { removed_count } = await send("Acls/DeleteAcls", request);
         return `Deleted ${plural(removed_count, "ACL")}`;
       }}
     />

@@ -66,7 +66,12 @@ export function principalOf(typed: string): string {
   const type = ["User:", "Group:", "Role:"].find((each) =>
     text.toLowerCase().startsWith(each.toLowerCase()),
   );
-  return text && (type ? type + text.slice(type.length) : `User:${text}`);
+  return text && (type ? type + text.slice(type.length).trim() : `User:${text}`);
+}
+
+// "eve" of "User:eve", for a field that takes a bare name of this type.
+export function bareName(typed: string, type: "User" | "Role"): string {
+  return typed.trim().replace(new RegExp(`^${type}:\\s*`, "i"), "");
 }
 
 type Pattern = Pick<Acl, "resource_type" | "pattern_type" | "resource_name">;

@@ -2,13 +2,14 @@
 import { useState } from "react";
 import type { Quota, QuotaEntity } from "weir-api";
 
-import { call } from "../../api/client";
 import { weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
 import { SelectField, TextField } from "../../ui/controls";
 import { Details } from "../../ui/layout";
 import { Notice } from "../../ui/states";
+import { bareName } from "./aclWords";
 import { LIMITS, entityWord, limitText, parseLimit, parseName } from "./quotaWords";
+import { useUnusualNames } from "./unusualNames";
 
 interface EntityDraft {
   kind: "client" | "ip";
@@ -19,7 +20,7 @@ interface EntityDraft {
 
 function entityOf({ kind, user, clientId, ip }: EntityDraft): QuotaEntity {
   if (kind === "ip") return { ip: parseName(ip) };
-  return { user: parseName(user.trim().replace(/^User:/, "")), client_id: parseName(clientId) };
+  return { user: parseName(bareName(user, "User")), client_id: parseName(clientId) };
 }
 
 function EntityFields(props: {
@@ -96,11 +97,14 @@ export function QuotaDialog({
   const remove = changed
     .filter(({ key, isEmpty }) => isEmpty && key in before)
     .map(({ key }) => key);
+  const { allow_unusual_names, flag, remedy } = useUnusualNames(word);
+  const request = { entity, set, remove, create_only: !quota, allow_unusual_names };
   const commands = [
     set.length > 0 &&
       weir(
         "quota",
         "set",
+        flag,
         word || "ENTITY",
         set.map((each) => `${each.key}=${limitText(each).replace(" ", "")}`),
       ),
@@ -114,12 +118,13 @@ export function QuotaDialog({
       onClose={onClose}
       isReady={word !== "" && commands.length > 0 && isValid}
       command={commands.join(" && ") || weir("quota", "set", word || "ENTITY", "KEY=VALUE")}
-      preview={async (signal) => {
-        await call("Quotas/UpdateQuota", { entity, set, remove, validate_only: true }, signal);
+      remedy={remedy}
+      preview={async (dryRun) => {
+        await dryRun("Quotas/UpdateQuota", request);
         return null;
       }}
-      submit={async () => {
-        await call("Quotas/UpdateQuota", { entity, set, remove });
+      submit={async (send) => {
+        await send("Quotas/UpdateQuota", request);
         return `Saved the quotas of ${word}`;
       }}
     >
@@ -158,8 +163,8 @@ export function DeleteQuotaDialog({
       isDestructive
       onClose={onClose}
       command={weir("quota", "delete", word)}
-      preview={async (signal) => {
-        await call("Quotas/UpdateQuota", { ...request, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Quotas/UpdateQuota", request);
         return (
           <>
             <Details
@@ -171,8 +176,8 @@ export function DeleteQuotaDialog({
           </>
         );
       }}
-      submit={async () => {
-        await call("Quotas/UpdateQuota", request);
+      submit={async (send) => {
+        await send("Quotas/UpdateQuota", request);
         return `Deleted the quotas of ${word}`;
       }}
     />

@@ -2,11 +2,12 @@
 // Quotas as people read and type them, and in the words of the `weir` command.
 import type { QuotaEntity, QuotaEntity_Name, QuotaValue } from "weir-api";
 
+import { exactBytes } from "../../text/format";
 import { parseBytes } from "../../text/parse";
 
 export const LIMITS = [
-  { key: "producer_byte_rate", label: "Produce", hint: "Bytes a second, as in 10 MB/s" },
-  { key: "consumer_byte_rate", label: "Consume", hint: "Bytes a second, as in 50 MiB/s" },
+  { key: "producer_byte_rate", label: "Produce", hint: "With a unit, as in 10 MB/s" },
+  { key: "consumer_byte_rate", label: "Consume", hint: "With a unit, as in 50 MiB/s" },
   { key: "request_percentage", label: "Request time", hint: "Percent; 100 is one thread" },
   {
     key: "controller_mutation_rate",
@@ -16,20 +17,10 @@ export const LIMITS = [
   { key: "connection_creation_rate", label: "Connections", hint: "New connections a second" },
 ];
 
-const BYTE_UNITS: [number, string][] = [
-  [2 ** 30, "GiB"],
-  [1e9, "GB"],
-  [2 ** 20, "MiB"],
-  [1e6, "MB"],
-  [2 ** 10, "KiB"],
-  [1e3, "kB"],
-];
-
 // Exact, so that it can be edited and saved without a change.
 export function limitText({ key, value }: QuotaValue): string {
   if (!key.endsWith("_byte_rate")) return `${value}${key.endsWith("_percentage") ? "%" : "/s"}`;
-  const [size, unit] = BYTE_UNITS.find(([bytes]) => value % bytes === 0) ?? [1, "B"];
-  return `${value / size} ${unit}/s`;
+  return Number.isInteger(value) ? `${exactBytes(value)}/s` : `${value} B/s`;
 }
 
 export function parseLimit(key: string, typed: string): number | undefined {

@@ -3,6 +3,7 @@ import { useState } from "react";
 import type { Role } from "weir-api";
 
 import { call } from "../../api/client";
+import type { Call } from "../../api/consent";
 import { useSession } from "../../api/session";
 import { idOf, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
@@ -10,7 +11,8 @@ import { ActionDialog } from "../../ui/actions";
 import { Field, TextField } from "../../ui/controls";
 import { Notice } from "../../ui/states";
 import { AclTable } from "./AclTable";
-import { principalOf } from "./aclWords";
+import { bareName, principalOf } from "./aclWords";
+import { useUnusualNames } from "./unusualNames";
 
 interface RoleDialogProps {
   role: Role;
@@ -45,21 +47,23 @@ function MembersField(props: { value: string; onChange: (value: string) => void 
 export function CreateRoleDialog({ onClose }: { onClose: () => void }): JSX.Element {
   const [typed, setTyped] = useState("");
   const [text, setText] = useState("");
-  const name = typed.trim().replace(/^Role:/, "");
-  const request = { name: `roles/${name}`, members: membersOf(text) };
+  const name = bareName(typed, "Role");
+  const { allow_unusual_names, flag, remedy } = useUnusualNames(name, text);
+  const request = { name: `roles/${name}`, members: membersOf(text), allow_unusual_names };
   return (
     <ActionDialog
       title="Create role"
       submitLabel="Create role"
       onClose={onClose}
       isReady={name !== ""}
-      command={weir("role", "create", operands(name || "NAME", ...request.members))}
-      preview={async (signal) => {
-        await call("Roles/CreateRole", { ...request, validate_only: true }, signal);
+      command={weir("role", "create", flag, operands(name || "NAME", ...request.members))}
+      remedy={remedy}
+      preview={async (dryRun) => {
+        await dryRun("Roles/CreateRole", request);
         return null;
       }}
-      submit={async () => {
-        await call("Roles/CreateRole", request);
+      submit={async (send) => {
+        await send("Roles/CreateRole", request);
         return `Created the role ${name}`;
       }}
     >
@@ -82,9 +86,15 @@ export function EditMembersDialog({ role, onClose }: RoleDialogProps): JSX.Eleme
   const members = membersOf(text, before);
   const added = members.filter((each) => !before.includes(each));
   const removed = before.filter((each) => !members.includes(each));
-  const request = { name: role.name, add_members: added, remove_members: removed };
+  const { allow_unusual_names, flag, remedy } = useUnusualNames(...added);
+  const request = {
+    name: role.name,
+    add_members: added,
+    remove_members: removed,
+    allow_unusual_names,
+  };
   const commands = [
-    added.length > 0 && weir("role", "add", operands(name, ...added)),
+    added.length > 0 && weir("role", "add", flag, operands(name, ...added)),
     removed.length > 0 && weir("role", "remove", operands(name, ...removed)),
   ].filter(Boolean);
   return (
@@ -94,8 +104,9 @@ export function EditMembersDialog({ role, onClose }: RoleDialogProps): JSX.Eleme
       onClose={onClose}
       isReady={commands.length > 0}
       command={commands.join(" && ") || weir("role", "add", operands(name, "MEMBER"))}
-      preview={async (signal) => {
-        await call("Roles/UpdateRole", { ...request, validate_only: true }, signal);
+      remedy={remedy}
+      preview={async (dryRun) => {
+        await dryRun("Roles/UpdateRole", request);
         return (
           removed.length > 0 && (
             <Notice tone="warning">
@@ -104,8 +115,8 @@ export function EditMembersDialog({ role, onClose }: RoleDialogProps): JSX.Eleme
           )
         );
       }}
-      submit={async () => {
-        await call("Roles/UpdateRole", request);
+      submit={async (send) => {
+        await send("Roles/UpdateRole", request);
         return `Saved the members of ${name}`;
       }}
     >
@@ -117,8 +128,8 @@ export function EditMembersDialog({ role, onClose }: RoleDialogProps): JSX.Eleme
 export function DeleteRoleDialog({ role, onClose }: RoleDialogProps): JSX.Element {
   const name = idOf(role.name);
   const hasAcls = useSession().authorization !== "off";
-  const preview = async (signal: AbortSignal): Promise<JSX.Element> => {
-    await call("Roles/DeleteRole", { name: role.name, validate_only: true }, signal);
+  const preview = async (dryRun: Call, signal: AbortSignal): Promise<JSX.Element> => {
+    await dryRun("Roles/DeleteRole", { name: role.name });
     const matching = { principal: `Role:${name}` };
     const listed = hasAcls ? await call("Acls/ListAcls", { matching }, signal) : undefined;
     return (
@@ -142,8 +153,8 @@ export function DeleteRoleDialog({ role, onClose }: RoleDialogProps): JSX.Elemen
       onClose={onClose}
       command={weir("role", "delete", operands(name))}
       preview={preview}
-      submit={async () => {
-        await call("Roles/DeleteRole", { name: role.name });
+      submit={async (send) => {
+        await send("Roles/DeleteRole", { name: role.name });
         return `Deleted the role ${name}`;
       }}
     />

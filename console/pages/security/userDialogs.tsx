@@ -2,13 +2,14 @@
 import { useState } from "react";
 import type { User } from "weir-api";
 
-import { call } from "../../api/client";
 import { useSession } from "../../api/session";
 import { idOf } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
 import { Button, Checkbox, TextField } from "../../ui/controls";
 import { Notice } from "../../ui/states";
+import { bareName } from "./aclWords";
+import { useUnusualNames } from "./unusualNames";
 
 interface UserDialogProps {
   user: User;
@@ -53,16 +54,18 @@ function useIsSelf(user: User): boolean {
 export function CreateUserDialog({ onClose }: { onClose: () => void }): JSX.Element {
   const [typed, setTyped] = useState("");
   const [password, setPassword] = useState("");
-  const name = typed.trim().replace(/^User:/, "");
+  const name = bareName(typed, "User");
+  const { allow_unusual_names, flag, remedy } = useUnusualNames(name);
   return (
     <ActionDialog
       title="Create user"
       submitLabel="Create user"
       onClose={onClose}
       isReady={Boolean(name && password)}
-      command={weir("user", "create", operands(name || "NAME"))}
-      submit={async () => {
-        await call("Users/CreateUser", { name: `users/${name}`, password });
+      command={weir("user", "create", flag, operands(name || "NAME"))}
+      remedy={remedy}
+      submit={async (send) => {
+        await send("Users/CreateUser", { name: `users/${name}`, password, allow_unusual_names });
         return `Created the user ${name}`;
       }}
     >
@@ -89,8 +92,8 @@ export function SetPasswordDialog({ user, onClose }: UserDialogProps): JSX.Eleme
       onClose={onClose}
       isReady={password !== ""}
       command={weir("user", "set-password", keepsPrevious && "--keep-previous", operands(name))}
-      submit={async () => {
-        await call("Users/SetPassword", {
+      submit={async (send) => {
+        await send("Users/SetPassword", {
           name: user.name,
           password,
           keep_previous: keepsPrevious,
@@ -129,16 +132,16 @@ export function RetirePasswordDialog({ user, onClose }: UserDialogProps): JSX.El
       isDestructive
       onClose={onClose}
       command={weir("user", "retire-password", operands(name))}
-      preview={async (signal) => {
-        await call("Users/RetirePassword", { name: user.name, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Users/RetirePassword", { name: user.name });
         return (
           <Notice tone="warning">
             Clients that still have the old password fail at their next login.
           </Notice>
         );
       }}
-      submit={async () => {
-        await call("Users/RetirePassword", { name: user.name });
+      submit={async (send) => {
+        await send("Users/RetirePassword", { name: user.name });
         return `Retired the old password of ${name}`;
       }}
     />
@@ -156,8 +159,8 @@ export function DeleteUserDialog({ user, onClose }: UserDialogProps): JSX.Elemen
       confirmation={name}
       onClose={onClose}
       command={weir("user", "delete", operands(name))}
-      preview={async (signal) => {
-        await call("Users/DeleteUser", { name: user.name, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Users/DeleteUser", { name: user.name });
         return (
           <Notice tone="warning">
             {isSelf && <strong>This is you. </strong>}
@@ -166,8 +169,8 @@ export function DeleteUserDialog({ user, onClose }: UserDialogProps): JSX.Elemen
           </Notice>
         );
       }}
-      submit={async () => {
-        await call("Users/DeleteUser", { name: user.name });
+      submit={async (send) => {
+        await send("Users/DeleteUser", { name: user.name });
         return `Deleted the user ${name}`;
       }}
     />

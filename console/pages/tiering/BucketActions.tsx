@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { BucketCheck } from "weir-api";
 
-import { call } from "../../api/client";
 import { useQuery } from "../../api/query";
 import { weir } from "../../text/shell";
 import { ActionButton, ActionDialog, Dialog } from "../../ui/actions";
@@ -10,6 +9,7 @@ import { Badge } from "../../ui/layout";
 import { Loaded } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
+import { toastFailure } from "../../ui/toasts";
 import { PROBLEM_COLUMN } from "./bucketParts";
 
 interface CheckRow {
@@ -72,13 +72,43 @@ function ScrubDialog({ onClose }: { onClose: () => void }): JSX.Element {
       title="Scrub bucket"
       submitLabel="Start scrub"
       command={weir("bucket", "scrub")}
-      preview={async (signal) => {
-        const { node_id } = await call("Tiering/StartScrub", { validate_only: true }, signal);
+      preview={async (dryRun) => {
+        const { node_id } = await dryRun("Tiering/StartScrub", {});
         return `Node ${node_id} will download every object and verify its checksums.`;
       }}
-      submit={async () => {
-        await call("Tiering/StartScrub", {});
+      submit={async (send) => {
+        await send("Tiering/StartScrub", {});
         return "Started the scrub";
+      }}
+      onClose={onClose}
+    />
+  );
+}
+
+const NAMED_TOPICS_MAX = 10;
+
+function warnOfIncomplete(topics: string[]): void {
+  const more = topics.length - NAMED_TOPICS_MAX;
+  toastFailure(
+    "The backup lacks records of these topics, which are not tiered or not uploaded yet: " +
+      `${topics.slice(0, NAMED_TOPICS_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}.`,
+  );
+}
+
+function BackUpDialog({ onClose }: { onClose: () => void }): JSX.Element {
+  return (
+    <ActionDialog
+      title="Back up now"
+      submitLabel="Take backup"
+      command={weir("bucket", "backup")}
+      preview={async (dryRun) => {
+        await dryRun("Restores/CreateBackup", {});
+        return "This uploads what tiered topics have so far, and backs up the metadata. It can take minutes, and goes on if you close this dialog.";
+      }}
+      submit={async (send) => {
+        const { backup, incomplete_topics } = await send("Restores/CreateBackup", {});
+        if (incomplete_topics.length > 0) warnOfIncomplete(incomplete_topics);
+        return `Took the backup ${backup}`;
       }}
       onClose={onClose}
     />
@@ -90,6 +120,7 @@ export function BucketActions(): JSX.Element {
     <>
       <ActionButton label="Check">{(close) => <CheckDialog onClose={close} />}</ActionButton>
       <ActionButton label="Scrub">{(close) => <ScrubDialog onClose={close} />}</ActionButton>
+      <ActionButton label="Back up now">{(close) => <BackUpDialog onClose={close} />}</ActionButton>
     </>
   );
 }

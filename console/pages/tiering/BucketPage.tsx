@@ -52,7 +52,9 @@ const DAMAGED_COLUMNS: Column<DamagedObject>[] = [
   { title: "End offset", isNumeric: true, cell: ({ end_offset }) => count(end_offset) },
   {
     title: "Status",
-    cell: ({ missing }) => <Badge tone="bad">{missing ? "Missing" : "Corrupt"}</Badge>,
+    cell: ({ missing, unreadable }) => (
+      <Badge tone="bad">{missing ? "Missing" : unreadable ? "Unreadable" : "Corrupt"}</Badge>
+    ),
   },
   { title: "Key", cell: ({ key }) => <bdi className="mono">{key}</bdi> },
 ];
@@ -151,7 +153,8 @@ export function BucketPage(): JSX.Element {
             <Card flush>
               <Empty icon="bucket" title="No bucket yet">
                 Tiered storage keeps old records in a bucket of S3 or Azure. Start the storage nodes
-                with --bucket, and set remote.storage.enable on a topic.
+                with --bucket. New topics are then tiered, and remote.storage.enable turns it on for
+                an existing one.
               </Empty>
             </Card>
           )

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "react";
 
-import { call } from "../../api/client";
 import { plural } from "../../text/format";
 import { parseCount } from "../../text/parse";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
 import { SelectField, TextField } from "../../ui/controls";
 import { href, navigate } from "../../ui/location";
-import { parseSetting } from "./settings";
+import { parseSetting, readable } from "./settings";
 
 const POLICIES = {
   "": "Cluster default",
@@ -19,13 +18,13 @@ const POLICIES = {
 
 export function CreateTopicDialog({ onClose }: { onClose: () => void }): JSX.Element {
   const [typedName, setName] = useState("");
-  const [typedPartitions, setPartitions] = useState("1");
+  const [typedPartitions, setPartitions] = useState("");
   const [typedReplicas, setReplicas] = useState("");
   const [typedRetention, setRetention] = useState("");
   const [policy, setPolicy] = useState<keyof typeof POLICIES>("");
 
   const topic = typedName.trim();
-  const partitions = parseCount(typedPartitions);
+  const partitions = typedPartitions.trim() ? parseCount(typedPartitions) : 0;
   const replicas = typedReplicas.trim() ? parseCount(typedReplicas) : 0;
   const retention = typedRetention.trim() && parseSetting("retention.ms", typedRetention);
   const configs = [
@@ -35,10 +34,11 @@ export function CreateTopicDialog({ onClose }: { onClose: () => void }): JSX.Ele
   const request = { topic, partition_count: partitions, replication_factor: replicas, configs };
   const command = weir(
     ["topic", "create"],
-    // Not last: --config takes every word up to the next option.
-    configs.flatMap(({ key, value }) => ["--config", `${key}=${value}`]),
-    ["--partitions", partitions ?? "N"],
+    partitions ? ["--partitions", partitions] : [],
     replicas ? ["--replicas", replicas] : [],
+    configs.flatMap(({ key, value }) => ["--config", `${key}=${value}`]),
+    // --config takes every word up to the next option or "--".
+    configs.length > 0 && "--",
     operands(topic || "NAME"),
   );
 
@@ -49,21 +49,19 @@ export function CreateTopicDialog({ onClose }: { onClose: () => void }): JSX.Ele
       onClose={onClose}
       isReady={topic !== "" && ![partitions, replicas, retention].includes(undefined)}
       command={command}
-      preview={async (signal) => {
-        const planned = await call(
-          "Topics/CreateTopic",
-          { ...request, validate_only: true },
-          signal,
-        );
+      preview={async (dryRun) => {
+        const planned = await dryRun("Topics/CreateTopic", request);
         return (
           <p>
             The topic will have {plural(planned.topic?.partition_count ?? 0, "partition")} and a
             replication factor of {planned.topic?.replication_factor}.
+            {retention &&
+              ` Its retention will be ${readable("retention.ms", retention) ?? retention}.`}
           </p>
         );
       }}
-      submit={async () => {
-        await call("Topics/CreateTopic", request);
+      submit={async (send) => {
+        await send("Topics/CreateTopic", request);
         navigate(href(["topics", topic]));
         return `Created topic ${topic}`;
       }}
@@ -78,6 +76,7 @@ export function CreateTopicDialog({ onClose }: { onClose: () => void }): JSX.Ele
         <TextField
           label="Partitions"
           inputMode="numeric"
+          placeholder="Cluster default"
           error={partitions === undefined && "Enter a whole number, 1 or more."}
           value={typedPartitions}
           onChange={setPartitions}
@@ -100,7 +99,10 @@ export function CreateTopicDialog({ onClose }: { onClose: () => void }): JSX.Ele
           label="Retention"
           placeholder="Cluster default"
           hint="Such as 12h, 7 days or unlimited"
-          error={retention === undefined && "Enter a time such as 12h or 7 days, or unlimited."}
+          error={
+            retention === undefined &&
+            "Enter a time with its unit, such as 12h or 7 days, or unlimited."
+          }
           value={typedRetention}
           onChange={setRetention}
         />

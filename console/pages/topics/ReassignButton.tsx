@@ -3,7 +3,6 @@
 import { useState } from "react";
 import type { Partition } from "weir-api";
 
-import { call } from "../../api/client";
 import { NONE, idOf } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
@@ -67,14 +66,13 @@ function ReassignDialog(props: { partition: Partition; onClose: () => void }): J
       title={`Reassign ${topic}/${index}`}
       submitLabel="Reassign"
       isReady={target !== undefined && target.join() !== current.join()}
-      isDestructive={target && target.length < current.length}
       command={weir("partition", "reassign", operands(move))}
-      preview={async (signal) => {
-        await call("Partitions/ReassignPartitions", { ...request, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Partitions/ReassignPartitions", request);
         return target && <ReassignPreview partition={props.partition} target={target} />;
       }}
-      submit={async () => {
-        const { operation } = await call("Partitions/ReassignPartitions", request);
+      submit={async (send) => {
+        const { operation } = await send("Partitions/ReassignPartitions", request);
         return operation ? `Started operation ${idOf(operation)}` : "Accepted the reassignment";
       }}
       onClose={props.onClose}

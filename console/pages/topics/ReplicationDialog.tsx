@@ -3,9 +3,9 @@
 import { useState } from "react";
 import type { Topic } from "weir-api";
 
-import { call } from "../../api/client";
 import { bytes, duration, idOf, plural } from "../../text/format";
-import { weir } from "../../text/shell";
+import { parseCount } from "../../text/parse";
+import { operands, weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
 import { TextField } from "../../ui/controls";
 import { Notice } from "../../ui/states";
@@ -15,8 +15,8 @@ export function ReplicationDialog(props: { topic: Topic; onClose: () => void }):
   const { name, replication_factor: present } = props.topic;
   const [typed, setTyped] = useState(String(present));
   const [throttle, setThrottle] = useState("50 MiB");
-  const factor = Number(typed);
-  const isValid = Number.isInteger(factor) && factor >= 1 && factor <= 32;
+  const factor = parseCount(typed);
+  const isValid = factor !== undefined && factor <= 32;
   const rate = parseThrottle(throttle);
   const request = {
     topics: [{ name, replication_factor: factor }],
@@ -28,10 +28,12 @@ export function ReplicationDialog(props: { topic: Topic; onClose: () => void }):
       submitLabel="Change replicas"
       onClose={props.onClose}
       isReady={isValid && rate !== undefined}
-      command={weir(["topic", "set-replicas", idOf(name), typed, "--throttle", rate ?? "RATE"])}
-      preview={async (signal) => {
-        const dryRun = { ...request, validate_only: true };
-        const { plan } = await call("Operations/ChangeReplication", dryRun, signal);
+      command={weir(
+        ["topic", "set-replicas", "--throttle", rate ?? "RATE"],
+        operands(idOf(name), factor ?? "COUNT"),
+      )}
+      preview={async (dryRun) => {
+        const { plan } = await dryRun("Operations/ChangeReplication", request);
         if (!plan?.move_count) return "Each partition has that many replicas already.";
         const durationMs = Math.max(1000, Number(plan.duration_ms));
         return (
@@ -48,8 +50,8 @@ export function ReplicationDialog(props: { topic: Topic; onClose: () => void }):
           </>
         );
       }}
-      submit={async () => {
-        const { operation } = await call("Operations/ChangeReplication", request);
+      submit={async (send) => {
+        const { operation } = await send("Operations/ChangeReplication", request);
         return operation ? `Started operation ${idOf(operation)}` : "Nothing had to change";
       }}
     >

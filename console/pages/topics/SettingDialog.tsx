@@ -5,21 +5,11 @@ import { useState } from "react";
 import type { ReactNode } from "react";
 import type { Config } from "weir-api";
 
-import { call } from "../../api/client";
 import { operands, weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
 import { SelectField, TextField } from "../../ui/controls";
 import { Details } from "../../ui/layout";
-import { Notice } from "../../ui/states";
-import {
-  INT64_MAX,
-  choicesOf,
-  configsName,
-  dataLoss,
-  parseSetting,
-  readable,
-  unitOf,
-} from "./settings";
+import { INT64_MAX, choicesOf, configsName, parseSetting, readable, unitOf } from "./settings";
 
 export function SettingValue({ name, value }: { name: string; value: string }): JSX.Element {
   if (value === "") return <span className="muted">empty</span>;
@@ -37,8 +27,6 @@ interface SettingProps {
   // Without a topic, the setting is the cluster's.
   topic?: string;
   config: Config;
-  // All settings of the topic, on which the effect of a change depends.
-  others?: Config[];
   onClose: () => void;
 }
 
@@ -62,7 +50,6 @@ function commandOf({ topic, config, after, isReset }: ChangeProps): string {
 function ChangeDialog(props: ChangeProps): JSX.Element {
   const { topic, after, isReset } = props;
   const { key, value: before } = props.config;
-  const loss = after === undefined ? undefined : dataLoss(key, before, after, props.others);
   const request = {
     name: configsName(topic),
     ...(isReset ? { reset: [key] } : { set: [{ key, value: after }] }),
@@ -74,29 +61,20 @@ function ChangeDialog(props: ChangeProps): JSX.Element {
       onClose={props.onClose}
       command={commandOf(props)}
       isReady={after !== undefined && (isReset || after !== before)}
-      isDestructive={loss !== undefined}
-      confirmation={loss && (topic ?? "cluster")}
-      preview={async (signal) => {
-        await call("Configs/UpdateConfigs", { ...request, validate_only: true }, signal);
+      confirmation={topic ?? "cluster"}
+      preview={async (dryRun) => {
+        await dryRun("Configs/UpdateConfigs", request);
         return (
-          <>
-            <Details
-              items={{
-                Now: <SettingValue name={key} value={before} />,
-                "After the change": <SettingValue name={key} value={after ?? ""} />,
-              }}
-            />
-            {loss && (
-              <Notice tone="warning">
-                {loss}
-                {topic === undefined && " This applies to every topic without a value of its own."}
-              </Notice>
-            )}
-          </>
+          <Details
+            items={{
+              Now: <SettingValue name={key} value={before} />,
+              "After the change": <SettingValue name={key} value={after ?? ""} />,
+            }}
+          />
         );
       }}
-      submit={async () => {
-        await call("Configs/UpdateConfigs", request);
+      submit={async (send) => {
+        await send("Configs/UpdateConfigs", request);
         return `${isReset ? "Reset" : "Saved"} ${key}`;
       }}
     >
@@ -105,18 +83,12 @@ function ChangeDialog(props: ChangeProps): JSX.Element {
   );
 }
 
-const HINTS = {
-  ms: "Milliseconds, or a time such as 90s, 12h or 7 days",
-  bytes: "Bytes, or a size such as 500 MB or 1 GiB",
-};
-
 export function EditSettingDialog(props: SettingProps): JSX.Element {
   const { key, value, description } = props.config;
-  const [typed, setTyped] = useState(value);
+  const [typed, setTyped] = useState((unitOf(key) && readable(key, value)) ?? value);
   const after = parseSetting(key, typed);
   const choices = choicesOf(props.config);
-  const unit = unitOf(key);
-  const hint = unit && HINTS[unit];
+  const hint = unitOf(key)?.hint;
   return (
     <ChangeDialog {...props} after={after}>
       <p className="muted">{description}</p>

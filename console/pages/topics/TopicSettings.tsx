@@ -27,7 +27,7 @@ function rank({ key }: Config): number {
   return COMMON.includes(key) ? COMMON.indexOf(key) : COMMON.length;
 }
 
-function columns(topic: string | undefined, all: Config[]): Column<Config>[] {
+function columns(topic?: string): Column<Config>[] {
   return [
     {
       title: "Setting",
@@ -59,25 +59,11 @@ function columns(topic: string | undefined, all: Config[]): Column<Config>[] {
         <div className="row">
           {isOverridden(config, topic) && (
             <ActionButton label="Reset" kind="quiet">
-              {(close) => (
-                <ResetSettingDialog
-                  topic={topic}
-                  config={config}
-                  others={topic === undefined ? undefined : all}
-                  onClose={close}
-                />
-              )}
+              {(close) => <ResetSettingDialog topic={topic} config={config} onClose={close} />}
             </ActionButton>
           )}
           <ActionButton label="Edit" kind="quiet">
-            {(close) => (
-              <EditSettingDialog
-                topic={topic}
-                config={config}
-                others={topic === undefined ? undefined : all}
-                onClose={close}
-              />
-            )}
+            {(close) => <EditSettingDialog topic={topic} config={config} onClose={close} />}
           </ActionButton>
         </div>
       ),
@@ -116,7 +102,7 @@ export function SettingsCard({ topic, query }: SettingsCardProps): JSX.Element {
         {({ configs }) => (
           <Table
             label="Settings"
-            columns={columns(topic, configs)}
+            columns={columns(topic)}
             rows={configs.filter(isShown).sort((a, b) => rank(a) - rank(b))}
             rowKey={({ key }) => key}
             empty={<Empty icon="search" title="No setting matches" />}

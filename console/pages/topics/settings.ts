@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the console knows about topic settings beyond the API's descriptions: units and risks.
+// What the console knows about topic settings beyond the API's descriptions: units and choices.
 import type { Config } from "weir-api";
 
-import { bytes, duration } from "../../text/format";
-import { parseBytes, parseDuration } from "../../text/parse";
+import { exactBytes, exactDuration } from "../../text/format";
+import { parseByteRate, parseBytes, parseDuration } from "../../text/parse";
 
 export const INT64_MAX = "9223372036854775807";
 const RETENTION_LIMITS = [
@@ -40,9 +40,46 @@ export function choicesOf({ key, value }: Config): string[] | undefined {
   return ["false", "true"].includes(value) ? ["false", "true"] : CHOICES[key];
 }
 
-export function unitOf(key: string): "ms" | "bytes" | undefined {
-  if (key.endsWith(".ms")) return "ms";
-  return key.endsWith(".bytes") ? "bytes" : undefined;
+interface Unit {
+  // What the keys of its settings end with.
+  suffix: RegExp;
+  hint: string;
+  parse: (text: string) => string | undefined;
+  format: (value: string) => string;
+}
+
+const UNITS: Unit[] = [
+  {
+    suffix: /\.ms$/,
+    hint: "A time with its unit, such as 500 ms, 12 h or 7 days",
+    parse: parseDuration,
+    format: exactDuration,
+  },
+  {
+    suffix: /\.minutes$/,
+    hint: "A time in whole minutes with its unit, such as 90 min or 7 days",
+    parse: (text) => {
+      const ms = parseDuration(text);
+      return ms && BigInt(ms) % 60_000n === 0n ? String(BigInt(ms) / 60_000n) : undefined;
+    },
+    format: (value) => exactDuration(BigInt(value) * 60_000n),
+  },
+  {
+    suffix: /\.bytes$/,
+    hint: "A size with its unit, such as 512 B, 500 MB or 1 GiB",
+    parse: parseBytes,
+    format: exactBytes,
+  },
+  {
+    suffix: /\.(bytes\.per\.second|throttled\.rate)$/,
+    hint: "A rate with its unit, such as 50 MB/s",
+    parse: parseByteRate,
+    format: (value) => `${exactBytes(value)}/s`,
+  },
+];
+
+export function unitOf(key: string): Unit | undefined {
+  return UNITS.find(({ suffix }) => suffix.test(key));
 }
 
 // "7 days" as "604800000". Undefined if the text is no amount of the setting's unit.
@@ -53,86 +90,11 @@ export function parseSetting(key: string, typed: string): string | undefined {
   if (/^(unlimited|forever|infinite)$/i.test(text)) {
     return RETENTION_LIMITS.includes(key) ? "-1" : INT64_MAX;
   }
-  return unit === "ms" ? parseDuration(text) : parseBytes(text);
+  return unit.parse(text);
 }
 
-// "7 d" for "604800000". Undefined where the value reads well as it is.
+// "7 d" for "604800000", not rounded. Undefined where the value has no unit.
 export function readable(key: string, value: string): string | undefined {
   if (value === INT64_MAX || (value === "-1" && RETENTION_LIMITS.includes(key))) return "unlimited";
-  const unit = unitOf(key);
-  if (!unit || !/^[1-9]\d*$/.test(value)) return undefined;
-  return unit === "ms" ? duration(value) : size(BigInt(value));
-}
-
-// Most sizes in Kafka's settings are powers of two.
-function size(value: bigint): string {
-  for (const [name, shift] of Object.entries({ GiB: 30n, MiB: 20n, KiB: 10n })) {
-    const whole = value >> shift;
-    if (whole << shift === value && whole < 1024n) return `${whole} ${name}`;
-  }
-  return bytes(value);
-}
-
-function isLower(before: string, after: string): boolean {
-  const limit = (value: string): bigint => BigInt(/^\d+$/.test(value.trim()) ? value : INT64_MAX);
-  return limit(after) < limit(before);
-}
-
-function gains(policy: string, before: string, after: string): boolean {
-  return after.includes(policy) && !before.includes(policy);
-}
-
-// `others` are the topic's settings. Without them, any topic may be affected.
-function mayBe(key: string, value: string, others?: Config[]): boolean {
-  const other = others?.find((each) => each.key === key);
-  return !other || other.value.toLowerCase().includes(value);
-}
-
-// Turning tiering off downloads the records, unless remote.log.delete.on.disable is true.
-function bucketLoss(
-  key: string,
-  before: string,
-  after: string,
-  others?: Config[],
-): string | undefined {
-  const [enable, deletes] = ["remote.storage.enable", "remote.log.delete.on.disable"];
-  if (key === enable && gains("false", before, after) && mayBe(deletes, "true", others)) {
-    return `Where ${deletes} is true, records that are only in the bucket will be deleted.`;
-  }
-  if (key === deletes && gains("true", before, after) && mayBe(enable, "false", others)) {
-    return "Where tiering is being turned off, records that are only in the bucket will be deleted.";
-  }
-  return undefined;
-}
-
-// Which records a change deletes, or can lose, if any.
-export function dataLoss(
-  key: string,
-  before: string,
-  after: string,
-  others?: Config[],
-): string | undefined {
-  if (key.startsWith("retention.") && !mayBe("cleanup.policy", "delete", others)) return undefined;
-  const amount = readable(key, after) ?? after;
-  if (key === "retention.ms" && isLower(before, after)) {
-    return `Records older than ${amount} will be deleted.`;
-  }
-  if (key === "retention.bytes" && isLower(before, after)) {
-    return `The oldest records of every partition that is larger than ${amount} will be deleted.`;
-  }
-  if (key === "cleanup.policy") {
-    const losses = [
-      gains("compact", before, after) && "All but the latest record of each key will be deleted.",
-      gains("delete", before, after) &&
-        "Records beyond retention.ms or retention.bytes will be deleted.",
-    ];
-    return losses.filter(Boolean).join(" ") || undefined;
-  }
-  if (key === "unclean.leader.election.enable" && gains("true", before, after)) {
-    return "A replica that is not in sync may become the leader, and the records it lacks are lost.";
-  }
-  if (key === "weir.durability" && gains("cache", before, after)) {
-    return "Acknowledged records can be lost if all replicas lose power at the same time.";
-  }
-  return bucketLoss(key, before, after, others);
+  return /^[1-9]\d*$/.test(value) ? unitOf(key)?.format(value) : undefined;
 }

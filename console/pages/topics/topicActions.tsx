@@ -2,16 +2,12 @@
 import { useState } from "react";
 import type { Topic } from "weir-api";
 
-import { call } from "../../api/client";
-import { NONE, count, idOf, plural } from "../../text/format";
+import { count, idOf, plural } from "../../text/format";
 import { parseCount } from "../../text/parse";
 import { operands, weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
 import { TextField } from "../../ui/controls";
-import { Details } from "../../ui/layout";
 import { href, navigate } from "../../ui/location";
-import { Notice } from "../../ui/states";
-import { topicSize } from "../tiering/bucketParts";
 
 interface TopicDialogProps {
   topic: Topic;
@@ -29,18 +25,19 @@ export function AddPartitionsDialog({ topic, onClose }: TopicDialogProps): JSX.E
       submitLabel="Add partitions"
       onClose={onClose}
       isReady={added > 0}
+      confirmation={idOf(topic.name)}
       command={weir("topic", "add-partitions", operands(idOf(topic.name), total || "COUNT"))}
-      preview={async (signal) => {
-        await call("Topics/AddPartitions", { ...request, validate_only: true }, signal);
+      preview={async (dryRun) => {
+        await dryRun("Topics/AddPartitions", request);
         return (
-          <Notice tone="warning">
+          <p>
             This adds {plural(added, "partition")}, which cannot be removed again. New records may
             go to a different partition than earlier records with the same key.
-          </Notice>
+          </p>
         );
       }}
-      submit={async () => {
-        await call("Topics/AddPartitions", request);
+      submit={async (send) => {
+        await send("Topics/AddPartitions", request);
         return `Added ${plural(added, "partition")}`;
       }}
     >
@@ -56,40 +53,6 @@ export function AddPartitionsDialog({ topic, onClose }: TopicDialogProps): JSX.E
   );
 }
 
-const INTERNAL_LOSSES = new Map([
-  ["__consumer_offsets", "Every consumer group loses its offsets."],
-  ["__transaction_state", "Every open transaction is left hanging."],
-]);
-
-async function previewDeletion(topic: Topic, signal: AbortSignal): Promise<JSX.Element> {
-  const name = idOf(topic.name);
-  await call("Topics/DeleteTopic", { name: topic.name, validate_only: true }, signal);
-  // A topic can be deleted even if these figures are unavailable.
-  const [statistics, consumers] = await Promise.all([
-    call("Statistics/ListTopicStatistics", { topic: name }, signal).catch(() => undefined),
-    call("Statistics/ListGroupStatistics", { topic: name, page_size: 1 }, signal).catch(
-      () => undefined,
-    ),
-  ]);
-  const figures = statistics?.topics[0];
-  return (
-    <>
-      <Notice tone="warning">
-        All records and settings of <strong>{name}</strong> will be deleted permanently.{" "}
-        {INTERNAL_LOSSES.get(name)}
-        {figures && figures.in_bytes_per_second !== "0" && " Producers have written to it lately."}
-      </Notice>
-      <Details
-        items={{
-          Partitions: count(topic.partition_count),
-          Size: figures ? topicSize(figures) : NONE,
-          "Consumer groups": consumers ? count(consumers.total_size) : NONE,
-        }}
-      />
-    </>
-  );
-}
-
 export function DeleteTopicDialog({ topic, onClose }: TopicDialogProps): JSX.Element {
   const name = idOf(topic.name);
   return (
@@ -100,9 +63,12 @@ export function DeleteTopicDialog({ topic, onClose }: TopicDialogProps): JSX.Ele
       confirmation={name}
       onClose={onClose}
       command={weir("topic", "delete", operands(name))}
-      preview={(signal) => previewDeletion(topic, signal)}
-      submit={async () => {
-        await call("Topics/DeleteTopic", { name: topic.name });
+      preview={async (dryRun) => {
+        await dryRun("Topics/DeleteTopic", { name: topic.name });
+        return null;
+      }}
+      submit={async (send) => {
+        await send("Topics/DeleteTopic", { name: topic.name });
         navigate(href(["topics"]));
         return `Deleted topic ${name}`;
       }}

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { HangingTransaction, Transaction } from "weir-api";
 
-import { call } from "../../api/client";
 import { NONE, count, idOf, plural } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import { ActionDialog } from "../../ui/actions";
-import { Notice } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { PartitionLink } from "../nodes/replicas";
@@ -26,16 +24,16 @@ function HangingPreview({ hanging }: { hanging: HangingTransaction[] }): JSX.Ele
         rows={hanging}
         rowKey={({ partition, producer_id }) => `${partition} ${producer_id}`}
       />
-      <Notice tone="warning">
+      <p>
         Consumers with read_committed will never see the records of these hanging transactions, even
         if their producer had committed them.
-      </Notice>
+      </p>
     </>
   );
 }
 
 export function AbortDialog(props: { transaction: Transaction; onClose: () => void }): JSX.Element {
-  const { name, partitions } = props.transaction;
+  const { name } = props.transaction;
   return (
     <ActionDialog
       title="Abort transaction"
@@ -43,22 +41,17 @@ export function AbortDialog(props: { transaction: Transaction; onClose: () => vo
       isDestructive
       onClose={props.onClose}
       command={weir("transaction", "abort", operands(idOf(name)))}
-      preview={async (signal) => {
-        const request = { name, validate_only: true };
-        const { hanging } = await call("Transactions/AbortTransaction", request, signal);
+      preview={async (dryRun) => {
+        const { hanging } = await dryRun("Transactions/AbortTransaction", { name });
         return (
           <>
-            <Notice tone="warning">
-              What <bdi className="mono">{idOf(name)}</bdi> has written to{" "}
-              {plural(partitions.length, "partition")} in this transaction will be discarded, and
-              its producer will not be able to commit.
-            </Notice>
+            <p>What it has written is discarded, and its producer cannot commit it.</p>
             {hanging.length > 0 && <HangingPreview hanging={hanging} />}
           </>
         );
       }}
-      submit={async () => {
-        await call("Transactions/AbortTransaction", { name });
+      submit={async (send) => {
+        await send("Transactions/AbortTransaction", { name });
         return "Aborted the transaction";
       }}
     />
@@ -77,14 +70,13 @@ export function AbortHangingDialog(props: { partition: string; onClose: () => vo
       isDestructive
       onClose={props.onClose}
       command={weir("transaction", "abort", `--partition=${topic}/${index}`)}
-      preview={async (signal) => {
-        const request = { partition, validate_only: true };
-        const { hanging } = await call("Transactions/AbortHangingTransactions", request, signal);
+      preview={async (dryRun) => {
+        const { hanging } = await dryRun("Transactions/AbortHangingTransactions", { partition });
         if (hanging.length === 0) throw new Error("No transaction hangs here any more.");
         return <HangingPreview hanging={hanging} />;
       }}
-      submit={async () => {
-        const { hanging } = await call("Transactions/AbortHangingTransactions", { partition });
+      submit={async (send) => {
+        const { hanging } = await send("Transactions/AbortHangingTransactions", { partition });
         return `Aborted ${plural(hanging.length, "transaction")}`;
       }}
     />
