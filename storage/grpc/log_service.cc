@@ -56,8 +56,10 @@ Answer<AppendCommand> AppendOf(const Bytes& message) {
   if (request.timeout_ms() < 0) {
     return Refuse(ErrorCode::kInvalidRequest, "timeout_ms must not be negative");
   }
-  AppendCommand command{*partition, request.acks(), std::chrono::milliseconds(request.timeout_ms()),
-                        std::nullopt, *records};
+  AppendCommand command{.partition = *partition,
+                        .timeout = std::chrono::milliseconds(request.timeout_ms()),
+                        .batch = *records};
+  if (request.has_acks()) command.acks = request.acks();
   if (request.has_leader_epoch()) command.leader_epoch = LeaderEpoch(request.leader_epoch());
   return command;
 }

@@ -31,11 +31,13 @@ void Add(const FieldDescriptor& field, Lines& lines) {
   if (field.message_type() != nullptr) type = field.message_type()->full_name();
   if (field.enum_type() != nullptr) type = field.enum_type()->full_name();
   if (field.is_repeated()) type = "repeated " + type;
-  if (field.has_optional_keyword()) type = "optional " + type;
   const auto* choice = field.real_containing_oneof();
-  lines.insert("field " + field.containing_type()->full_name() + " " +
-               std::to_string(field.number()) + " " + field.name() + " " + type +
-               (choice != nullptr ? " of " + choice->name() : "") + OptionsOf(field));
+  const std::string name = "field " + field.containing_type()->full_name() + " " +
+                           std::to_string(field.number()) + " " + field.name() + " ";
+  type += (choice != nullptr ? " of " + choice->name() : "") + OptionsOf(field);
+  // A field that becomes optional still reads all that was sent before.
+  lines.insert(name + type);
+  if (field.has_optional_keyword()) lines.insert(name + "optional " + type);
 }
 
 void Add(const EnumDescriptor& values, Lines& lines) {

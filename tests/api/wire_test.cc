@@ -11,6 +11,7 @@
 #include <fstream>
 #include <map>
 #include <sstream>
+#include <string_view>
 #include <vector>
 
 namespace weir::wire {
@@ -81,6 +82,11 @@ Lines Recorded() {
   for (std::string line; std::getline(text, line);) {
     const std::string kind = line.substr(0, line.find(' '));
     if (kind == "method" || kind == "field" || kind == "value") lines.insert(line);
+    // The record of an optional field stands for both of its lines.
+    constexpr std::string_view kOptional = " optional";
+    if (const size_t at = line.find(" optional "); kind == "field" && at != std::string::npos) {
+      lines.insert(line.erase(at, kOptional.size()));
+    }
   }
   return lines;
 }

@@ -314,5 +314,22 @@ TEST_F(BadBatches, AndFetchesThatCannotBeAreRefused) {
   }
 }
 
+using Acks = CallerTest;
+
+TEST_F(Acks, AreAllUnlessTheRequestSetsThem) {
+  records::BatchBuilder builder;
+  builder.Add(Now(), "key", "value");
+  auto request = AppendOf(Plain(builder));
+  request.set_timeout_ms(200);
+  for (const std::string& node : cluster_.node_names()) {
+    if (node != leader()) cluster_.world().process(node).disk(0).Stall();
+  }
+  request.clear_acks();
+  ExpectRefused(Call(LeaderEndpoint(), kAppend, request.SerializeAsString()), "REQUEST_TIMED_OUT",
+                "not all in-sync replicas");
+  request.set_acks(0);
+  EXPECT_TRUE(Call(LeaderEndpoint(), kAppend, request.SerializeAsString()).status.ok());
+}
+
 }  // namespace
 }  // namespace weir::edges
