@@ -29,6 +29,7 @@ BatchHeader From(int64_t producer, int16_t epoch, int32_t sequence, int32_t coun
   header.last_offset_delta = count - 1;
   header.count = count;
   header.length = 100;
+  header.base_timestamp = header.max_timestamp = {offset};
   return header;
 }
 
@@ -67,7 +68,7 @@ TEST(Producers, LetWhomTheyMayHaveForgottenBeginAnywhere) {
   Producers producers;
   const auto many = static_cast<int>(Producers::kProducersMax);
   for (int i = 0; i <= many; ++i) producers.Apply(From(i, 0, 0, 1, i));
-  EXPECT_TRUE(producers.Judge(From(0, 0, 1, 1, 0)));
+  EXPECT_TRUE(producers.Judge(From(0, 0, 1, 1, many)));
 }
 
 TEST(Producers, RecogniseTheLastFiveBatches) {
@@ -113,7 +114,7 @@ TEST(Producers, ForgetWhoWroteLongestAgo) {
     producers.Apply(From(static_cast<int64_t>(i), 0, 0, 1, static_cast<int64_t>(i)));
   }
   EXPECT_EQ(producers.size(), Producers::kProducersMax);
-  EXPECT_TRUE(producers.Judge(From(0, 0, 9, 1, 0)));
+  EXPECT_TRUE(producers.Judge(From(0, 0, 9, 1, 1)));
   EXPECT_FALSE(producers.Judge(From(1, 0, 9, 1, 0)));
 }
 

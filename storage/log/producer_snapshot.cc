@@ -89,6 +89,32 @@ bool ReadOlder(codec::Reader& in, Producers::Producer& producer) {
   return !in.failed();
 }
 
+// A group of evicted producers is stored as a producer without batches, which earlier versions read
+// too. Its id is negative, and so is its offset, which must be unique.
+ProducerId Mirrored(ProducerId id) { return ProducerId(-2 - id.value()); }
+
+std::map<ProducerId, Producers::Producer> EntriesOf(const EvictedProducers& evicted) {
+  std::map<ProducerId, Producers::Producer> entries;
+  Offset last(-1);
+  for (const EvictedProducers::Group& group : evicted.groups()) {
+    Producers::Producer& entry = entries[Mirrored(group.id_max)];
+    last = last - int64_t{1};
+    entry.last = last;
+    entry.timestamp = std::max(entry.timestamp, group.timestamp_max);
+  }
+  return entries;
+}
+
+// Like that of all producers, their time until expiry starts again.
+EvictedProducers ExtractEvicted(std::map<ProducerId, Producers::Producer>& entries, Offset end) {
+  EvictedProducers evicted;
+  while (!entries.empty() && entries.begin()->first < kNoProducer) {
+    const auto entry = entries.extract(entries.begin());
+    evicted.Add({Mirrored(entry.key()), entry.mapped().timestamp, end}, end);
+  }
+  return evicted;
+}
+
 void WriteTransactions(codec::Writer& out, const Transactions::Facts& facts) {
   out.Fixed(facts.changed_end.value());
   out.Fixed(facts.unsure_from.value());
@@ -126,12 +152,15 @@ std::string EncodeProducerSnapshot(const Producers& producers, const Transaction
                                    Offset indexed_from) {
   std::string body;
   codec::Writer out(&body);
-  out.Fixed(static_cast<int32_t>(producers.by_id().size()));
+  const auto evicted = EntriesOf(producers.evicted());
+  out.Fixed(static_cast<int32_t>(evicted.size() + producers.by_id().size()));
+  for (const auto& [id, entry] : evicted) WriteEntry(out, id, entry, nullptr);
   for (const auto& [id, producer] : producers.by_id()) {
     WriteEntry(out, id, producer, transactions.OpenOf(id));
   }
   out.Run(kMark);
   out.Fixed(producers.changed_end().value());
+  for (const auto& [id, entry] : evicted) WriteOlder(out, entry);
   for (const auto& [id, producer] : producers.by_id()) WriteOlder(out, producer);
   if (transactions.has_any()) WriteTransactions(out, transactions.facts());
   // A version that knows no transaction index rejects these extra bytes, and folds the records.
@@ -175,7 +204,8 @@ std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, O
   const bool is_below =
       std::ranges::all_of(by_id, [&](const auto& entry) { return entry.second.last < end; });
   if (!is_below || changed_end > end || facts.changed_end > end) return std::nullopt;
-  auto producers = Producers::Restored(std::move(by_id), changed_end);
+  EvictedProducers evicted = ExtractEvicted(by_id, changed_end);
+  auto producers = Producers::Restored(std::move(by_id), changed_end, std::move(evicted));
   if (!producers) return std::nullopt;
   return ProducerSnapshot{std::move(*producers), Transactions(std::move(facts)), indexed_from};
 }

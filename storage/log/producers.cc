@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/concat.h"
 #include "common/base/planted_bug.h"
 #include "common/records/marker.h"
 #include "common/records/routed_batch.h"
@@ -40,6 +41,18 @@ bool Follows(const Producers::Producer& producer, const records::BatchHeader& he
   if (records::IsRouteProducer(header.producer_id)) return true;
   return header.base_sequence < 0 || producer.batches.empty() ||
          header.base_sequence == NextSequence(producer.batches);
+}
+
+// It is not before the base timestamp, which a retry has too, also where the leader stamps batches.
+WallTime LatestTimeIn(const records::BatchHeader& header) {
+  if (!header.has_append_time() || header.has_delete_horizon()) return header.max_timestamp;
+  return std::max(header.max_timestamp, header.base_timestamp);
+}
+
+WallTime LatestTimeOf(const Producers::Producer& producer) {
+  WallTime latest = producer.timestamp;
+  for (const Producers::Batch& batch : producer.batches) latest = std::max(latest, batch.timestamp);
+  return latest;
 }
 
 }  // namespace
@@ -74,11 +87,19 @@ Answer<std::optional<Producers::Batch>> Producers::Judge(const records::BatchHea
   return std::nullopt;
 }
 
-// Once there were too many, nobody is held to it: each would have to begin anew all the time.
 Answer<std::optional<Producers::Batch>> Producers::JudgeUnknown(const records::BatchHeader& header,
                                                                 Strangers strangers) const {
+  // After UNKNOWN_PRODUCER_ID, clients would send the records again under another epoch or id.
+  if (evicted_.MayHaveWritten(header.producer_id, header.base_timestamp)) {
+    return Refuse(ErrorCode::kPolicyViolation,
+                  Concat("this batch of producer ", header.producer_id.value(),
+                         " may be stored already: the partition has had more than ", kProducersMax,
+                         " later producers, and cannot check it. It accepts records with later "
+                         "timestamps. Reuse producers instead of creating one for a few records"));
+  }
   if (header.base_sequence <= 0 || strangers == Strangers::kBeginAnywhere) return std::nullopt;
-  if (by_last_.size() >= kProducersMax) return std::nullopt;
+  // Otherwise each evicted producer would have to begin anew all the time.
+  if (!evicted_.empty()) return std::nullopt;
   return Refuse(ErrorCode::kUnknownProducerId,
                 "producer " + Number(header.producer_id.value()) + " is not known here and sent " +
                     "sequence " + Number(header.base_sequence) + "; a new one begins with 0");
@@ -91,42 +112,49 @@ void Producers::Apply(const records::BatchHeader& header) {
   changed_end_ = header.end_offset();
   if (header.is_control() && records::IsProducerReset(header)) {
     by_id_.clear();
-    by_last_.clear();
+    by_last_ = {};
+    evicted_ = {};
     return;
   }
   auto [found, is_new] = by_id_.try_emplace(header.producer_id);
   Producer& producer = found->second;
-  if (is_new) producer.last = Offset(-1);
+  const bool is_queued = !records::IsRouteProducer(header.producer_id);
+  if (is_queued && !is_new) QueueOf(producer).erase(producer.last);
   if (is_new || !Follows(producer, header)) {
     producer.epoch = header.producer_epoch;
     producer.batches.clear();
   }
-  producer.timestamp = header.max_timestamp;
+  producer.last = header.last_offset();
+  producer.timestamp = LatestTimeIn(header);
   // What compaction has emptied may have lost its marker too.
   if (header.is_transactional()) {
     producer.is_in_transaction = !header.is_control() && header.count > 0;
   }
-  Touch(header.producer_id, producer, header.last_offset());
-  if (header.base_sequence < 0) return;
-  size_t batches_max = PLANTED_BUG("log: one batch is remembered") ? 1 : kBatchesMax;
-  if (producer.batches.size() == batches_max) producer.batches.erase(producer.batches.begin());
-  producer.batches.push_back({header.base_sequence, header.last_sequence(), header.base_offset,
-                              header.last_offset(), header.max_timestamp});
+  if (header.base_sequence >= 0) {
+    const size_t batches_max = PLANTED_BUG("log: one batch is remembered") ? 1 : kBatchesMax;
+    if (producer.batches.size() == batches_max) producer.batches.erase(producer.batches.begin());
+    producer.batches.push_back({header.base_sequence, header.last_sequence(), header.base_offset,
+                                header.last_offset(), header.max_timestamp});
+  }
+  if (is_queued) Enqueue(header.producer_id, producer);
 }
 
-void Producers::Touch(ProducerId id, Producer& producer, Offset last) {
-  const Offset before = std::exchange(producer.last, last);
-  if (records::IsRouteProducer(id)) return;
-  by_last_.erase(before);
-  by_last_[last] = id;
-  if (by_last_.size() <= kProducersMax) return;
-  CHECK(by_last_.begin()->second != id);
-  ForgetOldest();
+Producers::ByLast& Producers::QueueOf(const Producer& producer) {
+  const bool wrote_once = producer.epoch == ProducerEpoch(0) && producer.batches.size() == 1 &&
+                          producer.batches.front().first_sequence == 0;
+  return wrote_once ? by_last_.front() : by_last_.back();
 }
 
-void Producers::ForgetOldest() {
-  by_id_.erase(by_last_.begin()->second);
-  by_last_.erase(by_last_.begin());
+void Producers::Enqueue(ProducerId id, const Producer& producer) {
+  ByLast& queue = QueueOf(producer);
+  queue.insert_or_assign(queue.end(), producer.last, id);
+  if (queue.size() <= kProducersMax) return;
+  const ProducerId oldest = queue.begin()->second;
+  CHECK(oldest != id);
+  evicted_.Add({oldest, LatestTimeOf(by_id_.at(oldest)), changed_end_},
+               sights_.empty() ? Offset(0) : sights_.back().end);
+  by_id_.erase(oldest);
+  queue.erase(queue.begin());
 }
 
 void Producers::Forget(Instant now, Duration after,
@@ -135,14 +163,17 @@ void Producers::Forget(Instant now, Duration after,
   auto young = std::ranges::find_if_not(sights_, is_old);
   if (young != sights_.begin()) {
     Offset end = std::prev(young)->end;
-    for (auto at = by_last_.begin(); at != by_last_.end() && at->first < end;) {
-      if (is_kept && is_kept(at->second)) {
-        ++at;
-        continue;
+    for (ByLast& queue : by_last_) {
+      for (auto at = queue.begin(); at != queue.end() && at->first < end;) {
+        if (is_kept && is_kept(at->second)) {
+          ++at;
+          continue;
+        }
+        by_id_.erase(at->second);
+        at = queue.erase(at);
       }
-      by_id_.erase(at->second);
-      at = by_last_.erase(at);
     }
+    evicted_.ExpireTo(end);
     sights_.erase(sights_.begin(), young);
   }
   // So many are kept at most.
@@ -178,16 +209,18 @@ Producers Producers::RoutesBefore(Offset start) const {
 
 Producers Producers::Before(Offset start) const {
   Producers before = RoutesBefore(start);
-  for (const auto& [last, id] : by_last_) {
-    Producer producer = by_id_.at(id);
-    if (last >= start) {
+  before.evicted_ = evicted_;
+  if (!evicted_.empty()) before.changed_end_ = start;
+  for (auto [id, producer] : by_id_) {
+    if (records::IsRouteProducer(id)) break;
+    if (producer.last >= start) {
       std::erase_if(producer.batches, [&](const Batch& batch) { return batch.last >= start; });
       if (producer.batches.empty()) continue;
       producer.last = producer.batches.back().last;
       producer.timestamp = producer.batches.back().timestamp;
       producer.is_in_transaction = false;
     }
-    before.by_last_[producer.last] = id;
+    before.QueueOf(producer)[producer.last] = id;
     before.by_id_[id] = std::move(producer);
     before.changed_end_ = start;
   }
@@ -201,14 +234,17 @@ void Producers::ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted) {
 }
 
 std::optional<Producers> Producers::Restored(std::map<ProducerId, Producer> by_id,
-                                             Offset changed_end) {
+                                             Offset changed_end, EvictedProducers evicted) {
   Producers producers;
   for (const auto& [id, producer] : by_id) {
     if (producer.batches.size() > kBatchesMax) return std::nullopt;
     if (records::IsRouteProducer(id)) continue;
-    if (!producers.by_last_.emplace(producer.last, id).second) return std::nullopt;
+    const auto has_last = [&](const ByLast& queue) { return queue.contains(producer.last); };
+    if (std::ranges::any_of(producers.by_last_, has_last)) return std::nullopt;
+    producers.QueueOf(producer).emplace(producer.last, id);
   }
   producers.by_id_ = std::move(by_id);
+  producers.evicted_ = std::move(evicted);
   producers.changed_end_ = changed_end;
   return producers;
 }

@@ -8,9 +8,11 @@
 // that it took from it says so (another sequence than the next, or an older epoch), and whoever
 // folds that batch forgets what came before it too.
 //
+// A producer that is evicted before its expiry leaves a trace, by which its retry is rejected.
 // The producers of routes are exempt from expiry and from the bound on their number.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -21,6 +23,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/records/batch.h"
+#include "storage/log/evicted_producers.h"
 
 namespace weir::log {
 
@@ -28,8 +31,8 @@ class Producers {
  public:
   // A producer has at most this many batches under way (max.in.flight.requests.per.connection).
   static constexpr size_t kBatchesMax = 5;
-  // Beyond it, the producer that wrote longest ago is forgotten: whoever is not known may then
-  // begin anywhere.
+  // Beyond it, the producer that wrote longest ago is evicted. Those that have written a single
+  // batch are counted apart, so that short-lived producers cannot displace the others.
   static constexpr size_t kProducersMax = 10'000;
 
   struct Batch {
@@ -66,7 +69,8 @@ class Producers {
   enum class Strangers { kBeginWithZero, kBeginAnywhere };
 
   // Whether `header` may come next: the batch that it repeats, nothing if it is new, or
-  // INVALID_PRODUCER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID.
+  // INVALID_PRODUCER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID. POLICY_VIOLATION if
+  // it may repeat a batch of an evicted producer.
   Answer<std::optional<Batch>> Judge(const records::BatchHeader& header,
                                      Strangers strangers = Strangers::kBeginWithZero) const;
 
@@ -80,7 +84,7 @@ class Producers {
   void Forget(Instant now, Duration after,
               const std::function<bool(ProducerId)>& is_kept = nullptr);
 
-  bool has_routes() const { return by_id_.size() > by_last_.size(); }
+  bool has_routes() const { return by_id_.size() > by_last_.front().size() + by_last_.back().size(); }
   // The latest batch of a route's producer. `near` is as in records::SourceEndOf.
   std::optional<Routed> LatestRouted(ProducerId id, Offset near) const;
   // The routes' producers as the batches that begin below `start` left them. A replica whose log
@@ -95,11 +99,13 @@ class Producers {
   // One past the last batch that changed this fold: what is cut at or above it leaves it as it is.
   Offset changed_end() const { return changed_end_; }
   size_t size() const { return by_id_.size(); }
+  bool empty() const { return by_id_.empty() && evicted_.empty(); }
   const std::map<ProducerId, Producer>& by_id() const { return by_id_; }
+  const EvictedProducers& evicted() const { return evicted_; }
 
   // The fold that these are of; nothing where they are of none.
   static std::optional<Producers> Restored(std::map<ProducerId, Producer> by_id,
-                                           Offset changed_end);
+                                           Offset changed_end, EvictedProducers evicted);
 
   // Of the folds alone.
   friend bool operator==(const Producers& a, const Producers& b) {
@@ -113,14 +119,17 @@ class Producers {
     Offset end;
   };
 
+  using ByLast = std::map<Offset, ProducerId>;
+
   Answer<std::optional<Batch>> JudgeUnknown(const records::BatchHeader& header,
                                             Strangers strangers) const;
-  void Touch(ProducerId id, Producer& producer, Offset last);
-  void ForgetOldest();
+  ByLast& QueueOf(const Producer& producer);
+  void Enqueue(ProducerId id, const Producer& producer);
 
   std::map<ProducerId, Producer> by_id_;
-  // Invariant: one for each of by_id_ that is not a route's, under its `last`.
-  std::map<Offset, ProducerId> by_last_;
+  // Invariant: each of by_id_ that is not a route's is in its QueueOf, under its `last`.
+  std::array<ByLast, 2> by_last_;
+  EvictedProducers evicted_;
   Offset changed_end_;
   // Invariant: oldest first, and a bounded number; no end is beyond changed_end_.
   std::vector<Sight> sights_;

@@ -8,6 +8,7 @@
 
 #include "common/records/marker.h"
 #include "common/records/routed_batch.h"
+#include "storage/log/producer_snapshot.h"
 #include "storage/log/producers_model.h"
 
 namespace weir::log {
@@ -175,6 +176,98 @@ TEST(Producers, LearnFromABatchThatTheirLeaderHadForgotten) {
     follower.Apply(one.begins_anew);
     EXPECT_EQ(leader, follower) << one.what;
   }
+}
+
+// Each batch is a millisecond later than the one before it.
+class CrowdedProducers : public testing::Test {
+ protected:
+  BatchHeader Next(int64_t producer, int32_t sequence) {
+    BatchHeader header = From(producer, 0, sequence, end_);
+    header.base_timestamp = header.max_timestamp = {end_++};
+    return header;
+  }
+  BatchHeader Write(const BatchHeader& header) {
+    EXPECT_EQ(OutcomeOf(header), "new");
+    producers_.Apply(header);
+    return header;
+  }
+  void WriteCrowd(int32_t batches_each) {
+    for (size_t i = 0; i < Producers::kProducersMax; ++i, ++next_id_) {
+      for (int32_t sequence = 0; sequence < batches_each; ++sequence) {
+        Write(Next(next_id_, sequence));
+      }
+    }
+  }
+  std::string_view OutcomeOf(const BatchHeader& header) const {
+    const auto judged = producers_.Judge(header, Producers::Strangers::kBeginAnywhere);
+    if (!judged) return NameOf(judged.error().code);
+    return *judged ? "duplicate" : "new";
+  }
+
+  Producers producers_;
+  int64_t end_ = 0;
+  int64_t next_id_ = 100;
+};
+
+TEST_F(CrowdedProducers, KeepAnActiveOneAmongAnyNumberThatWriteOnce) {
+  Write(Next(1, 0));
+  const BatchHeader retry = Write(Next(1, 1));
+  WriteCrowd(1);
+  WriteCrowd(1);
+  EXPECT_EQ(OutcomeOf(retry), "duplicate");
+  EXPECT_EQ(producers_.size(), Producers::kProducersMax + 1);
+}
+
+TEST_F(CrowdedProducers, RejectTheRetryOfAnEvictedOneAndAcceptItsNextBatch) {
+  const BatchHeader first = Write(Next(1, 0));
+  BatchHeader second = Write(Next(1, 1));
+  WriteCrowd(2);
+  EXPECT_EQ(producers_.size(), Producers::kProducersMax);
+  EXPECT_EQ(OutcomeOf(first), "POLICY_VIOLATION");
+  EXPECT_EQ(OutcomeOf(second), "POLICY_VIOLATION");
+  second.producer_epoch = ProducerEpoch(1);
+  second.base_sequence = 0;
+  EXPECT_EQ(OutcomeOf(second), "POLICY_VIOLATION") << "a client may retry in a new epoch";
+  EXPECT_EQ(OutcomeOf(Next(1, 2)), "new");
+  EXPECT_EQ(OutcomeOf(From(next_id_, 0, 0, 0)), "new") << "a later producer may have old records";
+}
+
+TEST_F(CrowdedProducers, RejectThatRetryAfterARestartAndOnANewReplica) {
+  const BatchHeader retry = Write(Next(1, 0));
+  WriteCrowd(1);
+  for (const Producers& stored : {producers_, producers_.Before(Offset(1))}) {
+    ASSERT_FALSE(stored.empty());
+    const auto read = DecodeProducerSnapshot(EncodeProducerSnapshot(stored, {}), Offset(end_));
+    ASSERT_TRUE(read);
+    producers_ = read->producers;
+    EXPECT_EQ(producers_, stored);
+    EXPECT_EQ(OutcomeOf(retry), "POLICY_VIOLATION");
+  }
+}
+
+TEST_F(CrowdedProducers, RejectThatRetryWhereTheLeaderStampsBatches) {
+  BatchHeader retry = Next(1, 0);
+  retry.attributes = records::kAppendTimeBit;
+  retry.base_timestamp = {kHourMs};
+  Write(retry);
+  WriteCrowd(1);
+  retry.max_timestamp = {end_};
+  EXPECT_EQ(OutcomeOf(retry), "POLICY_VIOLATION");
+}
+
+TEST_F(CrowdedProducers, LetATimestampFromTheFutureExpireWhileEvictionsGoOn) {
+  BatchHeader ahead = Next(2, 0);
+  ahead.max_timestamp = WallTime{1000 * kHourMs};
+  Write(ahead);
+  WriteCrowd(1);
+  for (int64_t hour = 0; hour < 24; ++hour) {
+    producers_.Forget(At(hour * kHourMs), kDay);
+    Write(Next(next_id_++, 0));
+    EXPECT_EQ(OutcomeOf(Next(1, 0)), "POLICY_VIOLATION");
+  }
+  producers_.Forget(At(24 * kHourMs), kDay);
+  EXPECT_EQ(OutcomeOf(Next(1, 0)), "new");
+  EXPECT_EQ(OutcomeOf(From(100, 0, 0, 0)), "POLICY_VIOLATION");
 }
 
 TEST(Producers, ForgetNobodyTwice) {

@@ -65,7 +65,7 @@ FromLeader RefusalOf(const Partition& leader, const FollowName& name, ErrorCode 
     producers = log.producers().RoutesBefore(start);
   }
   FromLeader message = RefusedMessage(name, code, start);
-  if (producers.size() > 0) {
+  if (!producers.empty()) {
     message.mutable_refused()->set_route_producers(log::EncodeProducerSnapshot(producers, {}));
   }
   return message;

@@ -126,6 +126,8 @@ const std::vector<std::string>& PureFolders() {
       "storage/log/format",
       "storage/log/producer_snapshot.h",
       "storage/log/producers.h",
+      "storage/log/evicted_producers.cc",
+      "storage/log/evicted_producers.h",
       "storage/log/retention.h",
       "storage/log/transactions.h",
       "storage/partition/proto_ids.h",

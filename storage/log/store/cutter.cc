@@ -322,7 +322,7 @@ host::Task<Result<void>> Cutter::Empty(Offset start, Producers inherited) {
   log_.recent.CutTo(Offset(0));
   log_.ends.start = start;
   EndAt(start);
-  if (inherited.size() > 0) {
+  if (!inherited.empty()) {
     // No batch is left to rebuild them from, so they need a snapshot.
     log_.folds.producers = std::move(inherited);
     co_return co_await recovery_point_.Seal(log_.folds, false);

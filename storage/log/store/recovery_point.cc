@@ -18,7 +18,7 @@ namespace {
 // for a tiered log, whose batches still count after they are deleted here, and for inherited state.
 bool OutlivesBatches(const LogState& log, const Producers& producers, Offset end) {
   const bool is_tiered = log.options.retention.end != Offset::Max();
-  return producers.has_routes() || (producers.size() > 0 && (is_tiered || end == log.ends.start));
+  return producers.has_routes() || (!producers.empty() && (is_tiered || end == log.ends.start));
 }
 
 // Folds that were taken before the log grew at its front lack what came with that.

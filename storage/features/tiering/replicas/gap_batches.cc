@@ -29,7 +29,8 @@ void AddOpenTransactions(const Bytes& batches, log::Producers& producers) {
     if (producer.is_in_transaction && !by_id[id].is_in_transaction) by_id[id] = producer;
   }
   const Offset changed_end = std::max(producers.changed_end(), folded.changed_end());
-  producers = log::Producers::Restored(std::move(by_id), changed_end).value_or(producers);
+  producers = log::Producers::Restored(std::move(by_id), changed_end, producers.evicted())
+                  .value_or(producers);
 }
 
 std::set<ProducerId> CommittingProducers(const DataObject& object) {

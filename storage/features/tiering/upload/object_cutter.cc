@@ -123,7 +123,8 @@ host::Task<Result<log::Producers>> ProducersAtStart(UploadServices& services,
 log::Producers WithoutExpired(const log::Producers& producers, const log::Producers& live) {
   auto kept = producers.by_id();
   std::erase_if(kept, [&](const auto& producer) { return !live.by_id().contains(producer.first); });
-  auto restored = log::Producers::Restored(std::move(kept), producers.changed_end());
+  auto restored =
+      log::Producers::Restored(std::move(kept), producers.changed_end(), live.evicted());
   CHECK(restored);
   return std::move(*restored);
 }
