@@ -15,7 +15,8 @@ inline share::Progress ShareProgressOf(const node::v1::ShareSummary& summary) {
           .dead_letter_count = summary.dead_letter_count(),
           .leader_epoch =
               summary.has_leader_epoch() ? LeaderEpoch(summary.leader_epoch()) : kNoLeaderEpoch,
-          .expired_count = summary.expired_count()};
+          .expired_count = summary.expired_count(),
+          .dead_letter_plan = summary.dead_letter_plan()};
 }
 
 inline void PutShareProgress(const share::Progress& progress, node::v1::ShareSummary* out) {
@@ -25,6 +26,7 @@ inline void PutShareProgress(const share::Progress& progress, node::v1::ShareSum
   out->set_delayed_count(progress.delayed_count);
   out->set_dead_letter_count(progress.dead_letter_count);
   out->set_expired_count(progress.expired_count);
+  out->set_dead_letter_plan(progress.dead_letter_plan);
   if (progress.leader_epoch != kNoLeaderEpoch) out->set_leader_epoch(progress.leader_epoch.value());
 }
 

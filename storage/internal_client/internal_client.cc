@@ -225,19 +225,21 @@ host::Task<Answer<void>> InternalClient::AdmitAppend(InternalClient client,
   co_return admitted;
 }
 
-host::Task<Answer<Offset>> InternalClient::Produce(PartitionId partition, Bytes batch,
-                                                   Duration work_time) const {
-  return AdmitAndAppend(*this, partition, std::move(batch), work_time);
+host::Task<Answer<Offset>> InternalClient::Produce(
+    PartitionId partition, Bytes batch, Duration work_time,
+    std::optional<ProducerEpoch> first_position) const {
+  return AdmitAndAppend(*this, partition, std::move(batch), work_time, first_position);
 }
 
-host::Task<Answer<Offset>> InternalClient::AdmitAndAppend(InternalClient client,
-                                                          PartitionId partition, Bytes batch,
-                                                          Duration work_time) {
+host::Task<Answer<Offset>> InternalClient::AdmitAndAppend(
+    InternalClient client, PartitionId partition, Bytes batch, Duration work_time,
+    std::optional<ProducerEpoch> first_position) {
   const auto admitted = co_await AdmitAppend(client, std::vector(1, partition), batch.size());
   if (!admitted) co_return std::unexpected(admitted.error());
   node::v1::LeaderAppendRequest request;
   partition::PutId(partition, &request);
   request.set_batch(std::exchange(batch, {}).ToString());
+  if (first_position) request.set_first_position(first_position->value());
   // Only the encoded copy waits for the response.
   auto call = client.Ask(client.LeaderOf(partition), node::v1::LeaderRecords::kAppend,
                          std::exchange(request, {}), work_time);

@@ -86,10 +86,11 @@ class InternalClient {
   void Charge(const Quota& quota, size_t bytes) const;
 
   // Returns the batch's first offset once it is committed. After an error it may have been appended
-  // or not, so a caller that repeats it uses an IdempotentProducer. FitBatch compresses a batch.
+  // or not, so a caller that repeats it uses AppendOnce. FitBatch compresses a batch.
   // It waits for the response for `work_time` and Peers::kPatience.
   host::Task<Answer<Offset>> Produce(PartitionId partition, Bytes batch,
-                                     Duration work_time = kLeaderTimeout) const;
+                                     Duration work_time = kLeaderTimeout,
+                                     std::optional<ProducerEpoch> first_position = {}) const;
   // The same for one batch for each of `partitions`, which `leader` leads, through a method of the
   // caller's own. The batches follow each other in the request's field `records`.
   template <class Request, class Response>
@@ -151,7 +152,8 @@ class InternalClient {
   static host::Task<Answer<void>> AdmitAppend(InternalClient client,
                                               std::vector<PartitionId> partitions, size_t bytes);
   static host::Task<Answer<Offset>> AdmitAndAppend(InternalClient client, PartitionId partition,
-                                                   Bytes batch, Duration work_time);
+                                                   Bytes batch, Duration work_time,
+                                                   std::optional<ProducerEpoch> first_position);
   static host::Task<Answer<Pieces>> AdmitAndCall(InternalClient client,
                                                  std::vector<PartitionId> partitions, size_t bytes,
                                                  NodeId leader, std::string method, Pieces request);

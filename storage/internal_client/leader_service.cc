@@ -6,11 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "common/codec/big_endian.h"
 #include "common/edge/serve.h"
 #include "common/records/batch.h"
 #include "proto/node/leader_records.pb.h"
 #include "proto/node/statistics.pb.h"
-#include "storage/internal_client/idempotent_producer.h"
+#include "storage/internal_client/resumable_append.h"
 #include "storage/internal_client/timestamp_lookup.h"
 #include "storage/partition/proto_ids.h"
 
@@ -61,8 +62,14 @@ host::Task<Answer<void>> AwaitLogCommitted(LeaderRecords leader, PartitionId id)
 host::Task<Answer<admin::v1::ProduceRecordResponse>> ServeAppend(
     LeaderRecords leader, node::v1::LeaderAppendRequest request) {
   broker::AppendCommand command{.partition = PartitionIdOf(request.topic_id(), request.partition()),
-                                .timeout = kLeaderTimeout,
-                                .batch = Bytes::FromString(std::move(*request.mutable_batch()))};
+                                .timeout = kLeaderTimeout};
+  std::string& batch = *request.mutable_batch();
+  if (request.has_first_position() && batch.size() >= records::kHeaderBytes) {
+    // The base offset, which the checksum does not cover.
+    codec::StoreBigEndian<int64_t>(request.first_position(), batch.data());
+    command.origin = log::Origin::kResumable;
+  }
+  command.batch = Bytes::FromString(std::move(batch));
   const PartitionId id = command.partition;
   const auto appended = co_await leader.Append(std::move(command));
   if (!appended && IsSuperseded(appended.error().code)) {

@@ -50,7 +50,7 @@ Answer<void> JudgeClient(const BatchHeader& header, Origin origin) {
     return Invalid("the batch has producer id " + Number(header.producer_id.value()) +
                    "; routes have those from 2^62 on, and a client gets its own from the cluster");
   }
-  if (header.base_offset != Offset(0) && origin != Origin::kRoute) {
+  if (header.base_offset != Offset(0) && origin != Origin::kRoute && origin != Origin::kResumable) {
     return Invalid("the batch has base offset " + Number(header.base_offset.value()) +
                    "; a producer's must be 0, for the leader gives the offsets");
   }

@@ -79,6 +79,9 @@ enum class Origin {
   // A route (common/records/routed_batch.h). The batch's base offset is the source offset of its
   // first record. It counts as a duplicate if an earlier batch has a source end above that.
   kRoute,
+  // Like kClient, but the base offset is the position of the batch's first record, and the producer
+  // epoch the position at which it ends (storage/internal_client/resumable_append.h).
+  kResumable,
 };
 
 struct Appended {

@@ -105,6 +105,17 @@ Answer<std::optional<Producers::Batch>> Producers::JudgeUnknown(const records::B
                     "sequence " + Number(header.base_sequence) + "; a new one begins with 0");
 }
 
+Answer<void> Producers::CheckNoOverlap(const records::BatchHeader& header) const {
+  const auto found = by_id_.find(header.producer_id);
+  if (found == by_id_.end()) return {};
+  const ProducerEpoch stored = found->second.epoch;
+  if (stored.value() <= header.base_offset.value() || stored >= header.producer_epoch) return {};
+  return Refuse(
+      header.count > 1 ? ErrorCode::kDuplicateSequenceNumber : ErrorCode::kInvalidProducerEpoch,
+      Concat("the partition has the records of producer ", header.producer_id.value(),
+             " up to position ", stored.value(), ", and this batch begins before that"));
+}
+
 void Producers::Apply(const records::BatchHeader& header) {
   if (!header.is_idempotent()) return;
   // An operator can write a marker for any producer id.

@@ -74,6 +74,10 @@ class Producers {
   Answer<std::optional<Batch>> Judge(const records::BatchHeader& header,
                                      Strangers strangers = Strangers::kBeginWithZero) const;
 
+  // Rejects a batch of Origin::kResumable that begins below its producer's epoch and ends beyond
+  // it: DUPLICATE_SEQUENCE_NUMBER, or INVALID_PRODUCER_EPOCH if it has only one record.
+  Answer<void> CheckNoOverlap(const records::BatchHeader& header) const;
+
   // The batch was written, with its offsets.
   void Apply(const records::BatchHeader& header);
 
@@ -84,7 +88,9 @@ class Producers {
   void Forget(Instant now, Duration after,
               const std::function<bool(ProducerId)>& is_kept = nullptr);
 
-  bool has_routes() const { return by_id_.size() > by_last_.front().size() + by_last_.back().size(); }
+  bool has_routes() const {
+    return by_id_.size() > by_last_.front().size() + by_last_.back().size();
+  }
   // The latest batch of a route's producer. `near` is as in records::SourceEndOf.
   std::optional<Routed> LatestRouted(ProducerId id, Offset near) const;
   // The routes' producers as the batches that begin below `start` left them. A replica whose log
@@ -104,8 +110,8 @@ class Producers {
   const EvictedProducers& evicted() const { return evicted_; }
 
   // The fold that these are of; nothing where they are of none.
-  static std::optional<Producers> Restored(std::map<ProducerId, Producer> by_id,
-                                           Offset changed_end, EvictedProducers evicted);
+  static std::optional<Producers> Restored(std::map<ProducerId, Producer> by_id, Offset changed_end,
+                                           EvictedProducers evicted);
 
   // Of the folds alone.
   friend bool operator==(const Producers& a, const Producers& b) {

@@ -270,6 +270,21 @@ TEST_F(CrowdedProducers, LetATimestampFromTheFutureExpireWhileEvictionsGoOn) {
   EXPECT_EQ(OutcomeOf(From(100, 0, 0, 0)), "POLICY_VIOLATION");
 }
 
+TEST(Producers, RejectAResumableBatchOfWhichTheyHaveAPart) {
+  Producers producers;
+  producers.Apply(From(1, 5, 0, 0));
+  const auto code_of = [&](int64_t first, int16_t end, int32_t count) {
+    BatchHeader header = From(1, end, 0, first);
+    header.count = count;
+    const Answer<void> checked = producers.CheckNoOverlap(header);
+    return checked ? ErrorCode::kNone : checked.error().code;
+  };
+  EXPECT_EQ(code_of(5, 9, 4), ErrorCode::kNone);
+  EXPECT_EQ(code_of(4, 9, 5), ErrorCode::kDuplicateSequenceNumber);
+  EXPECT_EQ(code_of(4, 9, 1), ErrorCode::kInvalidProducerEpoch);
+  EXPECT_EQ(code_of(0, 5, 5), ErrorCode::kNone) << "Judge recognizes it";
+}
+
 TEST(Producers, ForgetNobodyTwice) {
   Producers producers;
   producers.Apply(From(1, 0, 0, 0));

@@ -46,7 +46,6 @@ Deployment::Deployment(uint64_t seed, Plan plan, std::function<void(const std::s
       bucket_(std::make_shared<sim::SimBucket>(seed)),
       bucket_latency_(std::chrono::milliseconds(chance_.Between(2, 10))) {
   bucket_->faults().timeout = std::chrono::seconds(1);
-  history_.leader_changes.emplace();
   compaction::on_superseded = [&superseded = history_.superseded.emplace()](
                                   const records::BatchHeader& batch, Offset offset) {
     superseded.emplace(offset, batch.max_timestamp);
@@ -60,9 +59,6 @@ void Deployment::Boot(SiteShape shape, std::optional<WallTime> start) {
   primary_ = std::make_unique<Site>(chance_.Next(), shape, bucket_, start);
   site_ = primary_.get();
   if (!start) booted_at_ = now();
-  site_->WatchLeaders([this, site = site_](const PartitionId& id) {
-    history_.leader_changes->push_back({id, site->now()});
-  });
   if (traces_) {
     site_->cluster().world().ListenToTrace(
         [](Instant when, std::string_view line) { std::cerr << when << "  " << line << '\n'; });

@@ -15,7 +15,6 @@ namespace {
 
 constexpr Duration kRetentionPause = std::chrono::milliseconds(400);
 constexpr Duration kPollPause = std::chrono::milliseconds(20);
-constexpr Duration kLeaderPollPause = std::chrono::milliseconds(50);
 // Longer than a restore takes.
 constexpr Duration kAttemptTime = std::chrono::seconds(10);
 constexpr char kStandbyPrefix[] = "standby-";
@@ -197,20 +196,6 @@ void Site::Isolate(const std::string& process, const std::optional<std::string>&
     cuts_.emplace_back(process, other);
   }
   After(time, [this] { HealCuts(); });
-}
-
-void Site::WatchLeaders(std::function<void(const PartitionId&)> changed) {
-  for (const std::string& name : cluster_.node_names()) {
-    const storage::StorageNode* node = cluster_.node(name);
-    if (node == nullptr || !cluster_.world().process(name).serving()) continue;
-    for (const auto& [id, partition] : node->image().partitions) {
-      const auto [known, is_new] = leader_epochs_.emplace(id, partition.leader_epoch);
-      if (!is_new && partition.leader_epoch <= known->second) continue;
-      known->second = partition.leader_epoch;
-      changed(id);
-    }
-  }
-  cluster_.world().After(kLeaderPollPause, [this, changed] { WatchLeaders(changed); });
 }
 
 void Site::CutFrom(Site& other, sim::CutKind kind, Duration time) {

@@ -99,9 +99,6 @@ class Site {
   // Also waits for reassignments. False if the cluster does not become healthy.
   bool Heal();
 
-  // `changed` hears of each partition whose leader epoch has risen, a moment later.
-  void WatchLeaders(std::function<void(const PartitionId&)> changed);
-
   // Stops all processes, and starts them with the other flags.
   void RestartSecured(bool is_secured);
 
@@ -120,7 +117,6 @@ class Site {
   client::Routing app_routing_;
   client::Admin admin_;
   std::vector<std::pair<std::string, std::string>> cuts_;
-  std::map<PartitionId, LeaderEpoch> leader_epochs_;
   // EndFaults raises it, which cancels the timers of earlier faults.
   int fault_generation_ = 0;
 };

@@ -79,6 +79,7 @@ OF_QUEUES = {
     "share: an added partition starts at its end": "DeliversWhatIsProducedToAnAdded*",
     "queues: only a fetch loads a partition": "WritesDeadLettersAfterAFailoverWithoutAFetch",
     "queues: an append is built anew after a time-out": "WritesOneCopyAfterTimeOuts",
+    "share: a new leader forgets the planned dead letters": "WritesEachDeadLetterOnceWhen*",
     "share: copies are not compressed": "CompressesDeadLettersAndRedrivenRecords",
     "share: a last delivery has company": "LetsAPoisonRecordTakeNoOtherAlong",
     "share: sends whole batches": "SendsLessThanTwiceWhatAnOrderedQueueDelivers",

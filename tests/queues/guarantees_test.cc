@@ -8,9 +8,11 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "client/driver/admin.h"
+#include "common/metadata/internal_topics.h"
 #include "common/records/contents.h"
 #include "storage/broker/share/share_partitions.h"
 #include "storage/storage_node.h"
@@ -154,13 +156,37 @@ class QueueGuarantees : public QueuesApi {
     Pass(seconds(5));
   }
 
+  // Kills `victim` when all replicas of `target` have more records, which is before
+  // their writer can have stored that.
+  void KillAtNextAppendTo(const std::string& target, const std::string& victim) {
+    const PartitionId id{TopicNamed(target), PartitionIndex(0)};
+    const Offset before = LogEndOf(target);
+    const auto has_more = [&](const std::string& node) {
+      return cluster_.node(node)->Find(id)->log()->end() > before;
+    };
+    ASSERT_TRUE(cluster_.world().RunUntil(
+        [&] { return std::ranges::all_of(cluster_.node_names(), has_more); }, seconds(20)));
+    cluster_.Kill(victim);
+  }
+  Offset LogEndOf(const std::string& topic) {
+    const PartitionId id{TopicNamed(topic), PartitionIndex(0)};
+    return cluster_.node(LeaderOf(topic, 0))->Find(id)->log()->end();
+  }
+  std::string CoordinatorOf(const std::string& group) {
+    const auto home =
+        metadata::HomeOf(cluster_.node(node_)->image(), metadata::kOffsetsTopic, group);
+    return LeaderOf(metadata::kOffsetsTopic, home.value().index.value());
+  }
+  void Recover(const std::string& victim) {
+    Pass(seconds(15));
+    cluster_.Restart(victim);
+    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
+    Pass(seconds(5));
+  }
   void FailOver(int partition) {
     const std::string leader = LeaderOf(topic_, partition);
     cluster_.Kill(leader);
-    Pass(seconds(15));
-    cluster_.Restart(leader);
-    ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(60)));
-    Pass(seconds(5));
+    Recover(leader);
   }
 };
 
@@ -295,6 +321,37 @@ TEST_F(QueueGuarantees, WritesOneCopyAfterTimeOuts) {
   while_stalled([&] { EXPECT_FALSE(Finish(StartRedrive(""))); });
   EXPECT_EQ(Redrive().redriven_count(), 1);
   EXPECT_EQ(log_end("orders"), 2);
+}
+
+TEST_F(QueueGuarantees, WritesEachDeadLetterOnceWhenItsLeaderFails) {
+  // Each batch has one dead letter at first, and the new leader's have all that remain.
+  ConfigureTopic("dlq.orders", "max.message.bytes", "1000");
+  for (const char* value : {"a", "b", "c"}) Produce(0, value + RandomText(500));
+  const std::string rejections = Receipts("reject", ReceiveAll());
+  const std::string leader = LeaderOf(topic_, 0);
+  node_ = leader == "node-1" ? "node-2" : "node-1";
+  std::ignore = Start<v1::AcknowledgeRecordsRequest, v1::AcknowledgeRecordsResponse>(
+      "Queues/AcknowledgeRecords", Named("topic: 'orders' " + rejections));
+  KillAtNextAppendTo("dlq.orders", leader);
+  ConfigureTopic("dlq.orders", "max.message.bytes", "100000");
+  Recover(leader);
+  EXPECT_EQ(Get().backlog().depth(), 0);
+  EXPECT_EQ(LogEndOf("dlq.orders"), Offset(3));
+}
+
+TEST_F(QueueGuarantees, RedrivesOnceWhenTheNextCallBuildsLargerBatches) {
+  for (const char* value : {"a", "b", "c"}) Produce(0, value + RandomText(600));
+  RejectAll();
+  ConfigureTopic("orders", "max.message.bytes", "1000");
+  const std::string coordinator = CoordinatorOf("__redrive.workers");
+  node_ = coordinator == "node-1" ? "node-2" : "node-1";
+  const auto interrupted = StartRedrive("");
+  KillAtNextAppendTo("orders", coordinator);
+  ConfigureTopic("orders", "max.message.bytes", "100000");
+  Recover(coordinator);
+  std::ignore = Finish(interrupted);
+  EXPECT_TRUE(Redrive().remaining().empty());
+  EXPECT_EQ(LogEndOf("orders"), Offset(6));
 }
 
 TEST_F(QueueGuarantees, CompressesDeadLettersAndRedrivenRecords) {

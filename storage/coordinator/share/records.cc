@@ -49,10 +49,11 @@ std::optional<Checkpoint> CheckpointIn(std::string_view value) {
                         .mirrored_at = TimeIn(read->mirrored_timestamp),
                         .claimed_at = TimeIn(read->claimed_timestamp)};
   if (const auto& stored = read->progress) {
-    checkpoint.progress = {Offset(stored->start_offset), Offset(stored->frontier),
-                           stored->unfinished_count,     stored->delayed_count,
-                           stored->dead_letter_count,    LeaderEpoch(stored->leader_epoch),
-                           read->expired_count};
+    checkpoint.progress = {
+        Offset(stored->start_offset), Offset(stored->frontier),
+        stored->unfinished_count,     stored->delayed_count,
+        stored->dead_letter_count,    LeaderEpoch(stored->leader_epoch),
+        read->expired_count,          std::string(read->dead_letter_plan.value_or(""))};
   }
   return checkpoint;
 }
@@ -162,6 +163,7 @@ Record CheckpointRecord(std::string_view id, const PartitionId& partition,
                                   progress->unfinished_count,     progress->delayed_count,
                                   progress->dead_letter_count,    progress->leader_epoch.value()};
     value.expired_count = progress->expired_count;
+    if (!progress->dead_letter_plan.empty()) value.dead_letter_plan = progress->dead_letter_plan;
   }
   record.value = ValueBytes(0, value);
   return record;

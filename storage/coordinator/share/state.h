@@ -43,6 +43,7 @@ struct Progress {
   int64_t dead_letter_count = 0;
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
   int64_t expired_count = 0;
+  std::string dead_letter_plan;
   bool operator==(const Progress&) const = default;
 
   // The records that are neither finished nor deleted. It is an upper bound while retention has

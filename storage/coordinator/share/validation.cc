@@ -70,7 +70,7 @@ Answer<void> Validate(const metadata::Image& image, const std::string& id,
     return Invalid("a write needs a sequence from 1, 0 <= start offset <= frontier, counts from 0");
   }
   if (!write.progress && !write.pages.empty()) return Invalid("pages need a summary");
-  size_t bytes = 0;
+  size_t bytes = write.progress ? write.progress->dead_letter_plan.size() : 0;
   for (const Page& page : write.pages) {
     if (page.index < 0) return Invalid("the index of a page must not be negative");
     bytes += id.size() + kPageOverheadBytes + page.records.size();

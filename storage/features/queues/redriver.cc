@@ -19,7 +19,7 @@
 #include "storage/features/queues/core/redrive_plan.h"
 #include "storage/features/queues/core/redrive_window.h"
 #include "storage/internal_client/batch/fitted_batch.h"
-#include "storage/internal_client/idempotent_producer.h"
+#include "storage/internal_client/resumable_append.h"
 #include "storage/log/admission.h"
 #include "storage/partition/proto_ids.h"
 
@@ -108,6 +108,12 @@ class Redriver::Call {
   }
   PartitionId IdOf(int32_t index) const { return {dead_letters_.id, PartitionIndex(index)}; }
 
+  LeaderEpoch CoordinatorEpoch() const {
+    const metadata::Partition* record =
+        client_.image().partitions.Find(desk_->HomeOf<coordinator::group::Commit>(position_group_));
+    return record != nullptr ? record->leader_epoch : kNoLeaderEpoch;
+  }
+
   template <class Command>
   auto AskCoordinator(Command command) const {
     return host::Await<Answer<typename Command::Outcome>>(
@@ -195,6 +201,10 @@ class Redriver::Call {
   }
 
   host::Task<Answer<void>> Commit(coordinator::group::Commit commit) {
+    // Another node may have gone on meanwhile, and this position would then move it back.
+    if (CoordinatorEpoch() != coordinator_epoch_) {
+      co_return Refuse(ErrorCode::kNotCoordinator, "the redrive's coordinator has changed");
+    }
     // If it expired before the dead letters do, they would be sent again.
     if (!PLANTED_BUG("queues: a redrive's position expires")) commit.retention_ms = kUnlimited;
     const auto verdicts = co_await AskCoordinator(std::move(commit));
@@ -224,7 +234,7 @@ class Redriver::Call {
         if (has_advanced_ && !HasTime()) break;
         const Answer<void> sent = co_await Send(step, range);
         if (!sent && !IsTransient(sent.error().code) && step.redriven_count > 1) {
-          // Halving finds the dead letter that is to blame.
+          // Halving finds the dead letter that is to blame, or the first that the target lacks.
           records_per_read_ = step.redriven_count / 2;
         } else if (!sent) {
           outcome = Stuck(range, sent.error());
@@ -328,11 +338,12 @@ class Redriver::Call {
   host::Task<Answer<void>> Send(RedriveStep step, const RedriveRange& range) {
     if (is_dry_run_) co_return co_await CheckSend(step);
     const RedriveWindow& window = windows_.at(range.partition());
-    step.batch = storage::WithProducer(step.batch, window.producer, window.EpochUpTo(step.next));
-    const auto appended = co_await client_.Produce(*step.destination, step.batch);
-    // The target has a batch that ends at or beyond this one, and they are sent in order.
-    if (!appended && storage::IsSuperseded(appended.error().code)) co_return Answer<void>();
-    if (!appended) co_return std::unexpected(appended.error());
+    const storage::ResumableBatch batch{.producer = window.producer,
+                                        .first = window.EpochUpTo(Offset(range.next_offset())),
+                                        .end = window.EpochUpTo(step.next),
+                                        .bytes = step.batch};
+    const Answer<void> appended = co_await storage::AppendOnce(client_, *step.destination, batch);
+    if (!appended) co_return appended;
     response_.set_written_bytes(response_.written_bytes() + std::ssize(step.batch.view()));
     co_return Answer<void>();
   }
@@ -364,6 +375,7 @@ class Redriver::Call {
   const bool is_dry_run_;
   const metadata::Topic dead_letters_;
   const std::string position_group_;
+  const LeaderEpoch coordinator_epoch_ = CoordinatorEpoch();
   const RedriveRules rules_;
   int64_t records_left_;
   int64_t records_per_read_ = kUnlimited;

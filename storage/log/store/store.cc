@@ -119,6 +119,9 @@ Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
         "producer " + std::to_string(header.producer_id.value()) +
             " has an open transaction here; until that ends, its batches are transactional");
   }
+  if (origin == Origin::kResumable) {
+    RETURN_IF_ERROR(producers().CheckNoOverlap(header));
+  }
   if (auto first = first_sequences_.Check(header); !first) return std::unexpected(first.error());
   return log_.folds.producers.Judge(header, origin == Origin::kKafkaClient
                                                 ? Producers::Strangers::kBeginAnywhere

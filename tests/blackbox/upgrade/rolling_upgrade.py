@@ -7,6 +7,7 @@ from pathlib import Path
 
 from tests.blackbox.cluster import CONTROLLERS
 from tests.blackbox.combined.deployment import Deployment
+from tests.blackbox.combined.history import now
 from tests.blackbox.combined.processes import NODES
 from tests.blackbox.upgrade import admin
 from tests.blackbox.upgrade.group_load import GroupLoad
@@ -30,6 +31,7 @@ class RollingUpgrade:
         self._check_features()
         self._upgrade_controllers()
         self._upgrade_nodes()
+        self._run.history.note("upgraded", now())
         self._raise_levels()
         self._check_features()
 

@@ -71,6 +71,8 @@ std::string DeadLetters::FlawOf(const Message& letter) {
   if (opened.context["topic"] != history_.topic || opened.context["group"] != history_.group) {
     return "names another topic or group";
   }
+  // After a reset the same record can be rejected again.
+  if (written_.count(source) > 1 + history_.resets.size()) return "is written twice";
   // The record may have left the log before it was copied.
   if (!letter.value && !history_.keeps_records) return "";
   const auto sent = history_.sent.find(letter.value.value_or(""));

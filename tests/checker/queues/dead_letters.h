@@ -16,7 +16,7 @@ namespace weir::checker {
 class DeadLetters {
  public:
   // Reports each dead letter that differs from its record, or whose record was neither rejected nor
-  // delivered as often as the limit allows.
+  // delivered as often as the limit allows, and each that repeats another.
   DeadLetters(const QueueHistory& history, Findings& findings);
 
   bool Has(const PartitionId& partition, Offset offset, const Message& message) const {
@@ -33,7 +33,7 @@ class DeadLetters {
   const QueueHistory& history_;
   std::set<Source> accepted_;
   std::set<Source> rejected_;
-  std::set<Source> written_;
+  std::multiset<Source> written_;
 };
 
 }  // namespace weir::checker

@@ -226,6 +226,14 @@ TEST_F(QueueRules, ARejectedRecordHasAFaithfulDeadLetter) {
   EXPECT_TRUE(Finds(Checker::kDeadLetters, "names another topic"));
 }
 
+TEST_F(QueueRules, ARecordHasOneDeadLetter) {
+  Drain(1);
+  Ack(Deliver(0, 10), kReject, 20);
+  WriteDeadLetter(0, 1);
+  WriteDeadLetter(0, 1);
+  EXPECT_TRUE(Finds(Checker::kDeadLetters, "is written twice"));
+}
+
 TEST_F(QueueRules, OnlyRejectedAndExhaustedRecordsHaveDeadLetters) {
   Drain(1);
   WriteDeadLetter(0, 2);

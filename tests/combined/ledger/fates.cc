@@ -176,11 +176,17 @@ int64_t Fates::RoutedRepeatsMax(const Record& record) const {
          });
 }
 
-int64_t Fates::FailoversSince(WallTime at, std::optional<PartitionId> partition) const {
-  if (!history_.leader_changes) return INT32_MAX;
-  return std::ranges::count_if(*history_.leader_changes, [&](const LeaderChange& change) {
-    return at <= change.at && partition.value_or(change.partition) == change.partition;
-  });
+int64_t Fates::QueueRewindsOf(const Record& record) const {
+  const auto is_later_election = [&](const UncleanElection& election) {
+    return election.partition == record.partition && record.sent_at <= election.period.until;
+  };
+  const auto is_later_restore = [&](const Restore& restore) {
+    return record.sent_at <= restore.at;
+  };
+  const WallTime cutover = history_.cutover.switched_at;
+  return std::ranges::count_if(history_.elections, is_later_election) +
+         std::ranges::count_if(history_.restores, is_later_restore) +
+         (cutover != kNever && record.sent_at <= cutover ? 1 : 0);
 }
 
 bool Fates::MayBeDeliveredAgain(const Record& record, const Delivery& accepted, WallTime at) const {

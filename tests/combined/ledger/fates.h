@@ -32,8 +32,8 @@ class Fates {
 
   // The elections and restores that have announced that the route may copy it again.
   int64_t RoutedRepeatsMax(const Record& record) const;
-  // Of that partition, or of any. Each may repeat a write that had not been noted as done.
-  int64_t FailoversSince(WallTime at, std::optional<PartitionId> partition) const;
+  // The elections, restores and cutovers that may have moved a queue back to before it.
+  int64_t QueueRewindsOf(const Record& record) const;
   // Whether an election or a restore has undone its acceptance by `at`.
   bool MayBeDeliveredAgain(const Record& record, const Delivery& accepted, WallTime at) const;
   bool HasElection(const Record& record, Period period) const;

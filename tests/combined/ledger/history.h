@@ -186,12 +186,6 @@ struct Compaction {
   Period period;
 };
 
-struct LeaderChange {
-  PartitionId partition;
-  // It happened shortly before.
-  WallTime at;
-};
-
 struct History {
   std::deque<Record> records;
   std::deque<Transaction> transactions;
@@ -213,8 +207,9 @@ struct History {
   std::vector<WallTime> redrives;
   // The last of them followed the last dead letter.
   bool is_redriven_completely = false;
+  // Until then, nodes of release 1d440b50 ran, which repeat dead letters when leaders change.
+  WallTime upgraded_at = {};
   // What a simulation sees inside the cluster. Nothing: unknown.
-  std::optional<std::vector<LeaderChange>> leader_changes;
   // The offset and the timestamp of each record that a cleaner has removed for a later one.
   std::optional<std::set<std::pair<Offset, WallTime>>> superseded;
   // In order.

@@ -87,6 +87,8 @@ bool Add(const std::string& kind, History& history) {
     history.elections.push_back({NextPartition(), Offset(Number()), NextPeriod()});
   } else if (kind == "purge") {
     history.purges.push_back(NextPeriod());
+  } else if (kind == "upgraded") {
+    history.upgraded_at = Time();
   } else if (kind == "restore") {
     history.restores.push_back(NextRestore());
   } else {

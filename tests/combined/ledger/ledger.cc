@@ -253,12 +253,13 @@ class Ledger {
     }
     for (const auto& [id, count] : FinalCounts(history_.dead_letter_reads)) {
       const Record& record = history_.records[id];
+      if (record.sent_at < history_.upgraded_at) continue;
       const auto requested = first_requested.find(id);
       const WallTime since =
           requested != first_requested.end() ? requested->second : record.sent_at;
       const int64_t redrives =
           std::ranges::count_if(history_.redrives, [&](WallTime at) { return at >= since; });
-      if (count <= 1 + redrives + fates_.FailoversSince(since, record.partition)) continue;
+      if (count <= (1 + redrives) * (1 + fates_.QueueRewindsOf(record))) continue;
       Report("duplicated", id, "has " + std::to_string(count) + " dead letters");
     }
   }
@@ -281,8 +282,7 @@ class Ledger {
       }
     }
     for (const auto& [id, count] : copies) {
-      const int64_t failovers = fates_.FailoversSince(history_.records[id].sent_at, std::nullopt);
-      if (count <= dead_letters[id] + failovers) continue;
+      if (count <= dead_letters[id] * (1 + fates_.QueueRewindsOf(history_.records[id]))) continue;
       Report("duplicated", id, "is redriven " + std::to_string(count) + " times");
     }
   }

@@ -393,19 +393,17 @@ TEST_F(LedgerTest, AQueueKeepsDelaysAndTheOrderOfAKey) {
   EXPECT_EQ(Judge(), Kinds{"early"});
 }
 
-TEST_F(LedgerTest, EachFailoverRepeatsOneDeadLetter) {
+TEST_F(LedgerTest, ARecordHasOneDeadLetterAndOneMoreForEachRedrive) {
   const RecordId id = Put();
-  history_.leader_changes = {{{events_, Tick()}}};
   Deliver(id, Verdict::kRejected);
   history_.dead_letter_reads = {CopiesOf({id, id})};
   EXPECT_EQ(Judge(), Kinds{"duplicated"});
-  history_.leader_changes->push_back({events_, Tick()});
+  history_.redrives.push_back(Tick());
   EXPECT_EQ(Judge(), Kinds{});
 }
 
 TEST_F(LedgerTest, ARedriveSendsEachDeadLetterBackOnce) {
   const RecordId id = Put();
-  history_.leader_changes.emplace();
   history_.dead_letter_reads = {CopiesOf({id})};
   history_.is_redriven_completely = true;
   Read& read = Finds(events_, {id});

@@ -22,7 +22,7 @@ struct RedriveWindow {
   LeaderEpoch leader_epoch;
   bool operator==(const RedriveWindow&) const = default;
 
-  // `next` is above `start`, and at most `end`.
+  // `next` is from `start` to `end`.
   ProducerEpoch EpochUpTo(Offset next) const {
     return ProducerEpoch(static_cast<int16_t>(next - start));
   }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -18,6 +19,7 @@
 #include "storage/features/queues/share/log_read.h"
 #include "storage/internal_client/batch/fitted_batch.h"
 #include "storage/internal_client/internal_client.h"
+#include "storage/internal_client/resumable_append.h"
 
 namespace weir::share {
 namespace {
@@ -27,6 +29,8 @@ constexpr size_t kSourceReadBytes = 512 << 10;
 constexpr Duration kDeadLetterPauseMin = std::chrono::milliseconds(20);
 constexpr Duration kDeadLetterPauseMax = std::chrono::seconds(5);
 constexpr Duration kHoldPauseMax = std::chrono::seconds(10);
+// Longer than a download takes, or a deposed leader's last request.
+constexpr Duration kDoubtTime = std::chrono::minutes(1);
 constexpr Duration kDeadLetterTimeout = storage::kLeaderTimeout + std::chrono::seconds(5);
 
 // A topic that is created for dead letters takes this much more than their source, for the headers.
@@ -48,8 +52,8 @@ storage::InternalClient WriterOf(const Tenure& tenure) {
 }  // namespace
 
 Instant DeadLetterWriter::next_attempt() const {
-  // A job wakes the driver when it ends, or when its state is durable.
-  return retry_at_.value_or(job_ ? Instant::Never() : revisit_at_);
+  // A job wakes the driver when it ends, and a plan when it is durable.
+  return retry_at_.value_or(job_ || plan_ ? Instant::Never() : revisit_at_);
 }
 
 void DeadLetterWriter::ImageChanged(bool has_new_settings) {
@@ -58,42 +62,64 @@ void DeadLetterWriter::ImageChanged(bool has_new_settings) {
 }
 
 void DeadLetterWriter::Advance(SharePartition& state, partition::Partition& partition) {
-  if (retry_at_ && *retry_at_ <= tenure_.environment.host.clock.Now()) retry_at_.reset();
+  if (!std::exchange(has_resumed_, true)) Resume(state);
+  if (retry_at_ && *retry_at_ <= now()) retry_at_.reset();
   if (job_ && job_->written_to) Archive(state, *job_->written_to);
-  if (job_ && job_->is_running) return;
+  if (!job_) Step(state, partition);
+  if (!plan_) state.SetDeadLetterPlan("");
+}
+
+void DeadLetterWriter::Resume(SharePartition& state) {
+  if (PLANTED_BUG("share: a new leader forgets the planned dead letters")) return;
+  plan_ = DeadLetterPlan::Decode(state.dead_letter_plan(), state.frontier());
+  if (!plan_) return;
+  state.SetDeadLetterPlan(plan_->Encode());
+  in_doubt_until_ = now() + kDoubtTime;
+}
+
+void DeadLetterWriter::Step(SharePartition& state, partition::Partition& partition) {
   if (state.awaiting_dead_letter() == 0 || tenure_.config.dead_letter_topic.empty()) {
-    job_.reset();
-    unsettled_.reset();
+    plan_.reset();
     error_.clear();
     return ForgetHeld();
   }
   if (retry_at_ || state.is_sweeping()) return;
-  if (!job_) job_ = NextJob(state);
-  if (!job_) return;
-  if (state.durable() < job_->version) return state.RequestWrite();
+  if (plan_ && !state.is_dead_letter_plan_durable()) return;
+  std::vector<Run> runs = NextRuns(state);
+  if (runs.empty()) return;
+  const std::optional<TopicId> topic = FindTopic();
+  if (!topic) return;
+  if (!plan_ || plan_->target().topic != *topic) return Plan(state, *topic, runs);
   if (PLANTED_BUG("share: archives before the dead letter is durable")) {
-    for (const Run& run : job_->runs) state.Archive(run);
+    for (const Run& run : runs) state.Archive(run);
   }
-  Start(partition);
+  Start(partition, std::move(runs));
 }
 
-std::optional<DeadLetterWriter::Job> DeadLetterWriter::NextJob(const SharePartition& state) {
-  if (unsettled_) return Job{unsettled_->runs, state.version()};
-  if (revisit_at_ <= now()) {
-    held_to_ = {};
-    revisit_at_ = Instant::Never();
-    hold_pause_ = std::min(hold_pause_ * 2, kHoldPauseMax);
+std::vector<Run> DeadLetterWriter::NextRuns(const SharePartition& state) {
+  std::vector<Run> runs;
+  if (plan_) runs = plan_->RemainingIn(state);
+  if (runs.empty()) {
+    plan_.reset();
+    if (revisit_at_ <= now()) {
+      held_to_ = {};
+      revisit_at_ = Instant::Never();
+      hold_pause_ = std::min(hold_pause_ * 2, kHoldPauseMax);
+    }
+    runs = state.DeadLetters(kJobRunsMax, held_to_);
   }
-  std::vector<Run> runs = state.DeadLetters(kJobRunsMax, held_to_);
-  if (runs.empty()) return std::nullopt;
-  const Run first = runs.front();
-  if (first.first < singly_to_) runs = {first.Within(first.first, first.first + 1)};
-  return Job{std::move(runs), state.version()};
+  if (runs.empty() || runs.front().first >= singly_to_) return runs;
+  return {runs.front().Within(runs.front().first, runs.front().first + 1)};
 }
 
 void DeadLetterWriter::Archive(SharePartition& state, Offset end) {
   for (const Run& run : job_->runs) {
     if (run.first < end) state.Archive(run.Within(run.first, end));
+  }
+  const ProducerEpoch position = plan_->PositionOf(end);
+  if (is_own_plan_ && position == plan_->PositionOf(Offset::Max()) &&
+      position < DeadLetterPlan::kLastPosition) {
+    next_position_ = {plan_->producer(), position};
   }
   job_.reset();
   error_.clear();
@@ -109,54 +135,89 @@ void DeadLetterWriter::ForgetHeld() {
   failing_since_.reset();
 }
 
-void DeadLetterWriter::Start(partition::Partition& partition) {
-  job_->is_running = true;
+std::optional<TopicId> DeadLetterWriter::FindTopic() {
   const metadata::Image& image = tenure_.environment.image();
   const std::string& name = tenure_.config.dead_letter_topic;
   if (const auto& owner = tenure_.config.dead_letter_owner;
       owner && !WriterOf(tenure_).MayAudited("queues/" + tenure_.key.group,
                                              security::Operation::kWrite, name)) {
-    return Fail(owner->principal + ", who has named the dead-letter topic, needs WRITE on " + name +
-                ": add that ACL, or set the topic's name again as another user");
+    Fail(owner->principal + ", who has named the dead-letter topic, needs WRITE on " + name +
+         ": add that ACL, or set the topic's name again as another user");
+    return std::nullopt;
   }
   const Answer<TopicId> topic = metadata::FindDeadLetterTopic(image, name);
-  if (!topic) {
-    const bool is_missing = topic.error().code == ErrorCode::kUnknownTopicOrPartition;
-    if (is_missing && metadata::CreatesDeadLetterTopics(image)) return CreateTopic(name);
-    return Fail(topic.error().message);
+  if (topic && image.PartitionCount(*topic) > 0) return *topic;
+  if (topic) {
+    Fail("the dead-letter topic was deleted");
+  } else if (topic.error().code == ErrorCode::kUnknownTopicOrPartition &&
+             metadata::CreatesDeadLetterTopics(image)) {
+    CreateTopic(name);
+  } else {
+    Fail(topic.error().message);
   }
-  if (unsettled_ && unsettled_->target.topic == *topic) return Append(*unsettled_);
-  if (unsettled_) {
-    unsettled_.reset();
-    return Fail("the dead-letter topic has changed");
-  }
-  const Offset first = job_->runs.front().first;
+  return std::nullopt;
+}
+
+void DeadLetterWriter::Plan(SharePartition& state, const TopicId& topic,
+                            const std::vector<Run>& runs) {
+  plan_.reset();
+  if (!next_position_) return TakeProducerId();
+  const PartitionIndex index(tenure_.key.partition.index.value() %
+                             tenure_.environment.image().PartitionCount(topic));
+  plan_.emplace(PartitionId{topic, index}, *next_position_, runs);
+  next_position_.reset();
+  is_own_plan_ = true;
+  in_doubt_until_ = {};
+  state.SetDeadLetterPlan(plan_->Encode());
+}
+
+void DeadLetterWriter::TakeProducerId() {
+  job_.emplace();
+  auto taken = [this](const Answer<ProducerId>& id) {
+    if (!id) return Fail("cannot get a producer id: " + id.error().message);
+    next_position_ = {*id, ProducerEpoch(0)};
+    job_.reset();
+    tenure_.wake();
+  };
+  host::Spawn<Answer<ProducerId>>(tenure_.environment.client.NextProducerId(),
+                                  lifetime_.Bind(taken));
+}
+
+void DeadLetterWriter::Start(partition::Partition& partition, std::vector<Run> runs) {
+  const Offset first = runs.front().first;
+  job_ = Job{.runs = std::move(runs)};
   const Offset log_start = partition.log_start();
-  if (!tenure_.config.copies_to_dead_letter) return Build({first, Offset::Max(), {}}, *topic);
-  if (first < log_start) return Build({first, log_start, {}}, *topic);
+  if (!tenure_.config.copies_to_dead_letter) return Build({first, Offset::Max(), {}});
+  if (first < log_start) return Build({first, log_start, {}});
   if (first >= partition.readable().end(partition::Isolation::kUncommitted)) {
     return Fail("the partition's new leader is waiting for its followers");
   }
-  Read(partition, *topic);
+  Read(partition);
 }
 
-void DeadLetterWriter::Read(partition::Partition& partition, const TopicId& topic) {
+void DeadLetterWriter::Read(partition::Partition& partition) {
   const Offset first = job_->runs.front().first;
   const Offset local_start = partition.log()->start();
-  auto read = [this, topic, first, local_start](Answer<BatchList> source) {
+  auto read = [this, first, local_start](Answer<BatchList> source) {
     const bool is_remote = first < local_start;
     if (!source) {
       // Its neighbours would probably fail too.
       const Offset page_end = BeginOf(PageOf(first) + 1);
-      return Hold(is_remote ? std::min(page_end, local_start) : page_end,
-                  "cannot read it: " + source.error().message);
+      return Unreadable(is_remote ? std::min(page_end, local_start) : page_end,
+                        "cannot read it: " + source.error().message);
     }
-    if (source->end() > source->from()) return Build(std::move(*source), topic);
-    if (is_remote) return Hold(local_start, "the bucket has not sent it yet");
+    if (source->end() > source->from()) return Build(std::move(*source));
+    if (is_remote) return Unreadable(local_start, "the bucket has not sent it yet");
     Fail("no memory is free to read the record");
   };
   ReadBatches(tenure_.environment, partition, {first, kSourceReadBytes}, lifetime_.Bind(read),
               nullptr);
+}
+
+// Holding the record would give up the plan, and with it the positions of what may be written.
+void DeadLetterWriter::Unreadable(Offset end, const std::string& why) {
+  if (now() >= in_doubt_until_) return Hold(end, why);
+  Fail("offset " + std::to_string(job_->runs.front().first.value()) + " is held: " + why);
 }
 
 void DeadLetterWriter::CreateTopic(const std::string& name) {
@@ -165,6 +226,7 @@ void DeadLetterWriter::CreateTopic(const std::string& name) {
           .max_message_bytes;
   const int64_t bytes_max = std::min(source_bytes_max + kHeaderAllowanceBytes,
                                      static_cast<int64_t>(records::kBatchBytesMax));
+  job_.emplace();
   admin::v1::CreateTopicRequest request;
   request.set_topic(name);
   const auto set = [&request](const std::string& key, const std::string& value) {
@@ -191,15 +253,15 @@ void DeadLetterWriter::CreateTopic(const std::string& name) {
                                       lifetime_.Bind(created));
 }
 
-void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
+void DeadLetterWriter::Build(BatchList source) {
   const Environment& environment = tenure_.environment;
-  const int32_t partition_count = environment.image().PartitionCount(topic);
-  if (partition_count == 0) return Fail("the dead-letter topic was deleted");
-  const PartitionIndex index = tenure_.key.partition.index;
-  const PartitionId target{topic, PartitionIndex(index.value() % partition_count)};
+  const TopicId topic = plan_->target().topic;
+  if (environment.image().PartitionCount(topic) == 0) {
+    return Fail("the dead-letter topic was deleted");
+  }
   DeadLetterOptions options{.group = tenure_.key.group,
                             .topic = tenure_.topic_name,
-                            .partition = index,
+                            .partition = tenure_.key.partition.index,
                             .copies_records = tenure_.config.copies_to_dead_letter,
                             .batch_bytes_max = storage::BatchBytesMaxOf(
                                 metadata::TopicConfigOf(environment.image(), topic)),
@@ -209,39 +271,35 @@ void DeadLetterWriter::Build(BatchList source, const TopicId& topic) {
       [letters, runs = job_->runs, source = std::move(source), options = std::move(options)] {
         *letters = BuildDeadLetters(runs, source, options);
       },
-      lifetime_.Bind([this, letters, target] { Identify(*letters, target); }));
+      lifetime_.Bind([this, letters] { Append(*letters); }));
 }
 
-void DeadLetterWriter::Identify(const DeadLetterBatch& letters, const PartitionId& target) {
+void DeadLetterWriter::Append(const DeadLetterBatch& letters) {
   if (!letters.batch) return Hold(letters.end, letters.batch.error());
-  auto identified = [this, end = letters.end, target](const Answer<Bytes>& batch) {
-    if (!batch) return Fail("cannot get a producer id: " + batch.error().message);
-    Append(unsettled_.emplace(Unsettled{target, *batch, job_->runs, end}));
-  };
-  host::Spawn<Answer<Bytes>>(producer_.Identify(tenure_.environment.client, *letters.batch),
-                             lifetime_.Bind(identified));
-}
-
-void DeadLetterWriter::Append(const Unsettled& letters) {
-  const PartitionId target = letters.target;
-  auto appended = [this, end = letters.end, target](const Answer<Offset>& first) {
-    if (first || !storage::IdempotentProducer::IsWorthRepeating(first.error().code)) {
-      unsettled_.reset();
+  const PartitionId target = plan_->target();
+  auto appended = [this, end = letters.end, target](const Answer<void>& outcome) {
+    if (outcome) {
+      job_->written_to = end;
+      return tenure_.wake();
     }
+    const auto& [code, message] = outcome.error();
     const std::string& topic = tenure_.config.dead_letter_topic;
-    if (!first && IsCausedByARecord(first.error().code)) {
-      return Refused(end, topic + " refuses it: " + first.error().message);
+    if (IsCausedByARecord(code) || storage::IsPartlyStored(code)) {
+      return Refused(end, topic + " refuses it: " + message);
     }
-    if (!first) {
-      return Fail("cannot append to partition " + std::to_string(target.index.value()) + " of " +
-                  topic + ": " + first.error().message);
-    }
-    job_->written_to = end;
-    tenure_.wake();
+    in_doubt_until_ = now() + kDoubtTime;
+    if (PLANTED_BUG("queues: an append is built anew after a time-out")) plan_.reset();
+    Fail("cannot append to partition " + std::to_string(target.index.value()) + " of " + topic +
+         ": " + message);
   };
+  storage::ResumableBatch batch{.producer = plan_->producer(),
+                                .first = plan_->PositionOf(job_->runs.front().first),
+                                .end = plan_->PositionOf(letters.end),
+                                .bytes = *letters.batch};
   const Duration work_time = kDeadLetterTimeout - coordinator::Peers::kPatience;
-  host::Spawn<Answer<Offset>>(WriterOf(tenure_).Produce(target, letters.batch, work_time),
-                              lifetime_.Bind(appended));
+  host::Spawn<Answer<void>>(
+      storage::AppendOnce(WriterOf(tenure_), target, std::move(batch), work_time),
+      lifetime_.Bind(appended));
 }
 
 void DeadLetterWriter::Refused(Offset end, const std::string& why) {
@@ -256,6 +314,7 @@ void DeadLetterWriter::Hold(Offset end, const std::string& why) {
     held_error_ = "offset " + std::to_string(job_->runs.front().first.value()) + " is held: " + why;
   }
   job_.reset();
+  plan_.reset();
   error_.clear();
   held_to_ = end;
   hold_pause_ = std::max(hold_pause_, kDeadLetterPauseMin);

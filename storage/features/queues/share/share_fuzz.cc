@@ -9,6 +9,7 @@
 #include "storage/features/queues/share/batch/dead_letter_batch.h"
 #include "storage/features/queues/share/batch/delay_header.h"
 #include "storage/features/queues/share/batch/slice_scan.h"
+#include "storage/features/queues/share/core/dead_letter_plan.h"
 #include "storage/features/queues/share/core/headers.h"
 #include "storage/features/queues/share/core/share_partition.h"
 #include "tests/fuzz/target.h"
@@ -26,6 +27,13 @@ void FeedPage(std::string_view bytes) {
   if (!runs) return;
   const share::Page again = share::EncodePage(page.index, *runs);
   CHECK_EQ(share::EncodePage(page.index, share::DecodePage(again).value()).bytes, again.bytes);
+}
+
+void FeedPlan(std::string_view bytes) {
+  const auto plan = share::DeadLetterPlan::Decode(bytes, Offset::Max());
+  if (!plan) return;
+  CHECK_EQ(share::DeadLetterPlan::Decode(plan->Encode(), Offset::Max()).value().Encode(),
+           plan->Encode());
 }
 
 void FeedHeader(std::string_view bytes) {
@@ -56,6 +64,7 @@ void FeedRecords(std::string_view bytes) {
 
 void Feed(std::string_view bytes) {
   FeedPage(bytes);
+  FeedPlan(bytes);
   FeedHeader(bytes);
   FeedRecords(bytes);
 }
@@ -70,10 +79,10 @@ Target MakeTarget() {
   records::BatchBuilder builder;
   builder.Add(WallTime{1}, "key", "value", {{{share::kDelayHeader, "1500"}, {"trace", {}}}});
   builder.Add(WallTime{2}, {}, {}, {{{share::kDeliverAtHeader, "2030-01-01T00:00:00Z"}}});
-  return {
-      .seeds = {share::EncodePage({}, runs).bytes, "1893456000000", "2030-01-01T02:00:00.25+02:00",
-                builder.Build().Slice(records::kHeaderBytes).ToString()},
-      .feed = Feed};
+  return {.seeds = {share::EncodePage({}, runs).bytes, share::DeadLetterPlan({}, {}, runs).Encode(),
+                    "1893456000000", "2030-01-01T02:00:00.25+02:00",
+                    builder.Build().Slice(records::kHeaderBytes).ToString()},
+          .feed = Feed};
 }
 
 }  // namespace weir::fuzz

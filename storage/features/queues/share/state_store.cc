@@ -35,6 +35,7 @@ void PutWrite(StateWrite write, node::v1::WriteShareStateRequest* request) {
   summary->set_delayed_count(write.summary.delayed_count);
   summary->set_dead_letter_count(write.summary.dead_letter_count);
   summary->set_expired_count(write.summary.expired_count);
+  summary->set_dead_letter_plan(std::move(write.summary.dead_letter_plan));
   for (Page& page : write.pages) {
     node::v1::SharePage* added = request->add_pages();
     added->set_index(page.index.value());
@@ -121,7 +122,8 @@ void StateStore::Loaded(const Answer<Bytes>& bytes, bool is_first) {
     const node::v1::ShareSummary& summary = response.summary();
     state_.emplace(tenure_.config, Summary{.frontier = Offset(summary.frontier()),
                                            .dead_letter_count = summary.dead_letter_count(),
-                                           .expired_count = summary.expired_count()});
+                                           .expired_count = summary.expired_count(),
+                                           .dead_letter_plan = summary.dead_letter_plan()});
     if (summary.has_leader_epoch()) frontier_epoch_ = LeaderEpoch(summary.leader_epoch());
   }
   if (!state_) return Open();

@@ -21,6 +21,7 @@ struct Summary {
   int64_t delayed_count = 0;
   int64_t dead_letter_count = 0;
   int64_t expired_count = 0;
+  std::string dead_letter_plan;
   bool operator==(const Summary&) const = default;
 };
 

@@ -36,8 +36,9 @@ class StoredProgress {
     EXPECT_LE(bytes, DirtyPages::kWriteBytes + (32 << 10));
     EXPECT_LE(write.pages.size(), DirtyPages::kWritePages);
     summary_ = write.summary;
-    Summary counted{summary_.frontier,          summary_.frontier,     0, 0,
-                    summary_.dead_letter_count, summary_.expired_count};
+    Summary counted{
+        summary_.frontier,      summary_.frontier,        0, 0, summary_.dead_letter_count,
+        summary_.expired_count, summary_.dead_letter_plan};
     for (const auto& [index, stored] : pages_) {
       counted.start = std::min(counted.start, stored.counts.start);
       counted.unfinished_count += stored.counts.unfinished_count;

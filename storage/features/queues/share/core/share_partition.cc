@@ -40,7 +40,9 @@ SharePartition::SharePartition(metadata::ShareGroupConfig config, const Summary&
       frontier_(stored.frontier),
       dirty_(stored.frontier),
       dead_letter_count_(stored.dead_letter_count),
-      expired_count_(stored.expired_count) {
+      expired_count_(stored.expired_count),
+      plan_(stored.dead_letter_plan),
+      written_plan_(plan_) {
   CHECK_GE(frontier_, Offset(0));
 }
 
@@ -425,6 +427,13 @@ void SharePartition::Archive(const Run& run) {
   dead_letter_count_ += run.size();
 }
 
+void SharePartition::SetDeadLetterPlan(std::string plan) {
+  if (plan == plan_) return;
+  plan_ = std::move(plan);
+  RequestWriteOf(PageOf(frontier_));
+  plan_version_ = version();
+}
+
 bool SharePartition::needs_write() const {
   return dirty_.taken() < requested_ || dirty_.size() >= kDirtyPagesToWrite;
 }
@@ -433,6 +442,8 @@ StateWrite SharePartition::TakeWrite() {
   StateWrite write = dirty_.TakeWrite(runs_, frontier_);
   write.summary.dead_letter_count = dead_letter_count_;
   write.summary.expired_count = expired_count_;
+  if (write.version >= plan_version_) written_plan_ = plan_;
+  write.summary.dead_letter_plan = written_plan_;
   return write;
 }
 

@@ -85,6 +85,11 @@ class SharePartition {
   std::vector<Run> DeadLetters(size_t runs_max, Offset from = Offset(0)) const;
   // Their dead letters are durable.
   void Archive(const Run& run);
+  // An encoded DeadLetterPlan, or empty. It replaces the stored one only after all earlier changes,
+  // so no record leaves the stored plan before it is durably archived.
+  void SetDeadLetterPlan(std::string plan);
+  const std::string& dead_letter_plan() const { return plan_; }
+  bool is_dead_letter_plan_durable() const { return plan_version_ <= durable_; }
 
   // Changes that nobody waits for, such as a frontier that acquisitions have moved, are only dirty.
   bool needs_write() const;
@@ -154,6 +159,10 @@ class SharePartition {
   Version durable_;
   int64_t dead_letter_count_ = 0;
   int64_t expired_count_ = 0;
+  std::string plan_;
+  Version plan_version_;
+  // As of the last write that was taken.
+  std::string written_plan_;
 
   // Invariant: neither is above the frontier.
   Offset log_start_;
