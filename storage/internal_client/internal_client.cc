@@ -45,16 +45,15 @@ host::Task<Answer<Pieces>> CallLeader(coordinator::Peers* peers, NodeId leader, 
 }
 
 host::Task<LeaderOffsetsResponse> CollectOffsets(InternalClient client, Selection selection,
-                                                 std::optional<int64_t> timestamp_ms) {
+                                                 node::v1::LeaderOffsetsRequest question) {
   const auto by_leader = client.ByLeader(selection);
   std::vector<host::Task<Answer<LeaderOffsetsResponse>>> calls;
   for (const auto& [leader, partitions] : by_leader) {
-    node::v1::LeaderOffsetsRequest request;
+    node::v1::LeaderOffsetsRequest request = question;
     request.set_topic_id(selection.topic.ToBytes());
     request.mutable_partitions()->Add(partitions.begin(), partitions.end());
-    if (timestamp_ms) request.set_timestamp_ms(*timestamp_ms);
     calls.push_back(client.Ask(leader, node::v1::LeaderRecords::kOffsets, request,
-                               timestamp_ms ? kLeaderTimeout : Duration()));
+                               question.has_timestamp_ms() ? kLeaderTimeout : Duration()));
   }
   const auto responses = co_await host::All(std::move(calls));
   LeaderOffsetsResponse all;
@@ -290,7 +289,14 @@ void InternalClient::Fetch(const broker::FetchCommand& command, broker::KeptReco
 
 host::Task<LeaderOffsetsResponse> InternalClient::AskOffsets(
     Selection selection, std::optional<int64_t> timestamp_ms) const {
-  return CollectOffsets(*this, std::move(selection), timestamp_ms);
+  node::v1::LeaderOffsetsRequest question;
+  if (timestamp_ms) question.set_timestamp_ms(*timestamp_ms);
+  return AskOffsets(std::move(selection), std::move(question));
+}
+
+host::Task<LeaderOffsetsResponse> InternalClient::AskOffsets(
+    Selection selection, node::v1::LeaderOffsetsRequest question) const {
+  return CollectOffsets(*this, std::move(selection), std::move(question));
 }
 
 host::Task<Answer<Pieces>> InternalClient::Call(NodeId leader, std::string method, Pieces request,

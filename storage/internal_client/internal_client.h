@@ -112,6 +112,9 @@ class InternalClient {
   // The response is sorted by partition.
   host::Task<node::v1::LeaderOffsetsResponse> AskOffsets(Selection selection,
                                                          std::optional<int64_t> timestamp_ms) const;
+  // The same with the other fields of `question`.
+  host::Task<node::v1::LeaderOffsetsResponse> AskOffsets(
+      Selection selection, node::v1::LeaderOffsetsRequest question) const;
 
   // The next four call a leader's method as the node, so the caller has authorized what it asks.
   // `work_time` is how long the leader may take by design.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/host/homebound.h"
+#include "storage/broker/replicas/partitions.h"
 
 namespace weir::storage {
 
@@ -39,6 +40,25 @@ host::Task<Answer<Offset>> LeaderRecords::OffsetForTime(PartitionId id, WallTime
       [&](auto done) { records_->OffsetForTime({}, id, time, std::move(done)); });
   if (!found) co_return std::unexpected(found.error());
   co_return found->has_value() ? (*found)->offset : if_none;
+}
+
+host::Task<std::optional<Offset>> LeaderRecords::StartUnder(PartitionId id,
+                                                            log::RetentionRules rules, Offset limit,
+                                                            WallTime now) const {
+  const broker::Keeper keeper = records_->KeeperFor(id);
+  co_return co_await Await<std::optional<Offset>>([&](auto done) {
+    keeper.strand->Post([=, done = std::move(done)]() mutable {
+      const partition::Partition* held = keeper.records->partitions().Find(id);
+      if (held == nullptr || !held->is_open()) return done(std::nullopt);
+      const metadata::RemoteLog* remote = held->remote_log();
+      if (remote == nullptr || remote->is_empty()) {
+        return done(held->log()->StartUnder(rules, limit, now));
+      }
+      const uint64_t bytes =
+          static_cast<uint64_t>(remote->bytes) + held->log()->SuffixFrom(remote->end).bytes;
+      done(!rules.ms && bytes <= rules.bytes ? std::optional(held->log_start()) : std::nullopt);
+    });
+  });
 }
 
 host::Task<Answer<partition::FetchOutcome>> LeaderRecords::Fetch(

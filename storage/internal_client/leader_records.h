@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "common/base/error_code.h"
@@ -32,6 +33,9 @@ class LeaderRecords {
 
   host::Task<Answer<partition::OffsetsOutcome>> Offsets(PartitionId id) const;
   host::Task<Answer<Offset>> OffsetForTime(PartitionId id, WallTime time, Offset if_none) const;
+  // The log start offset if `rules` applied below `limit`. Nothing where the bucket decides that.
+  host::Task<std::optional<Offset>> StartUnder(PartitionId id, log::RetentionRules rules,
+                                               Offset limit, WallTime now) const;
   host::Task<Answer<partition::FetchOutcome>> Fetch(broker::FetchCommand command) const;
   // It is left out of the traffic counters, so that watching a group does not show up as
   // consumption.

@@ -23,6 +23,13 @@ constexpr size_t kTimestampReadBytes = 4096;
 // A slow bucket must not make a scrape time out. The next lookup finds the record in the cache.
 constexpr Duration kTimestampDownloadWait = std::chrono::milliseconds(200);
 
+log::RetentionRules RulesOf(const node::v1::LeaderOffsetsRequest::Retention& retention) {
+  log::RetentionRules rules;
+  if (retention.has_ms()) rules.ms = retention.ms();
+  if (retention.has_bytes()) rules.bytes = static_cast<uint64_t>(retention.bytes());
+  return rules;
+}
+
 host::Task<Answer<node::v1::LeaderOffsetsResponse>> ServeOffsets(
     LeaderRecords leader, node::v1::LeaderOffsetsRequest request) {
   node::v1::LeaderOffsetsResponse response;
@@ -44,6 +51,12 @@ host::Task<Answer<node::v1::LeaderOffsetsResponse>> ServeOffsets(
     added.mutable_offsets()->set_log_start_offset(offsets->log_start.value());
     added.mutable_offsets()->set_high_watermark(offsets->high_watermark.value());
     added.mutable_offsets()->set_last_stable_offset(offsets->stable_end.value());
+    added.set_is_dense(!offsets->has_transactions && !offsets->may_have_gaps);
+    added.set_local_start_offset(offsets->local_start.value());
+    if (!request.has_retention()) continue;
+    const auto start = co_await leader.StartUnder(
+        id, RulesOf(request.retention()), offsets->high_watermark, {request.retention().now_ms()});
+    if (start) added.set_retained_start_offset(start->value());
   }
   co_return response;
 }

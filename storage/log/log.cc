@@ -77,6 +77,10 @@ class FileLog final : public Log {
   }
   uint64_t bytes() const override { return store_->bytes(); }
   Suffix SuffixFrom(Offset from) const override { return store_->SuffixFrom(from); }
+  Offset StartUnder(const RetentionRules& rules, Offset limit, WallTime now) const override {
+    return store_->StartUnder(rules, limit, now);
+  }
+  bool may_have_gaps() const override { return store_->may_have_gaps(); }
   std::vector<ClosedSegment> ClosedSegments() const override { return store_->ClosedSegments(); }
   const Transactions& transactions() const override { return store_->transactions(); }
   void FindAborted(Offset from, Offset to,

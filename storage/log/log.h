@@ -249,6 +249,11 @@ class Log {
   // Reads no file. Its cost grows only with the number of segments from `from` on.
   virtual Suffix SuffixFrom(Offset from) const = 0;
 
+  // Where the log would begin if Upkeep applied `rules`. It changes nothing.
+  virtual Offset StartUnder(const RetentionRules& rules, Offset limit, WallTime now) const = 0;
+  // Offsets may be missing in it (offset_gaps.h).
+  virtual bool may_have_gaps() const = 0;
+
   // Oldest first.
   virtual std::vector<ClosedSegment> ClosedSegments() const = 0;
 

@@ -54,16 +54,16 @@ Answer<OffsetsOutcome> LeaderOffsets::All() const {
                        "not all in sync have told it what they have"));
   }
   const log::Log& log = *replica_.log;
-  return OffsetsOutcome{
-      .log_start = replica_.log_start(),
-      .high_watermark = replica_.rules->high_watermark(),
-      .log_end = log.end(),
-      .leader_epoch = *replica_.leading,
-      .damages = log.damages(),
-      .stable_end = Readable(replica_).end(Isolation::kCommitted),
-      .local_start = std::max(log.start(), replica_.log_start()),
-      .has_transactions = log.transactions().has_any(),
-      .may_be_compacted_beyond_bucket = replica_.may_be_compacted_beyond_bucket()};
+  return OffsetsOutcome{.log_start = replica_.log_start(),
+                        .high_watermark = replica_.rules->high_watermark(),
+                        .log_end = log.end(),
+                        .leader_epoch = *replica_.leading,
+                        .damages = log.damages(),
+                        .stable_end = Readable(replica_).end(Isolation::kCommitted),
+                        .local_start = std::max(log.start(), replica_.log_start()),
+                        .has_transactions = log.transactions().has_any(),
+                        .may_be_compacted_beyond_bucket = replica_.may_be_compacted_beyond_bucket(),
+                        .may_have_gaps = log.may_have_gaps()};
 }
 
 // Whether some records are only in the bucket.

@@ -97,6 +97,7 @@ struct OffsetsOutcome {
   Offset local_start = {};
   bool has_transactions = false;
   bool may_be_compacted_beyond_bucket = false;
+  bool may_have_gaps = false;
 };
 
 // One of the idempotent producers that a log remembers.

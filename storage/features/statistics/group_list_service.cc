@@ -12,6 +12,7 @@
 #include "proto/admin/statistics.pb.h"
 #include "storage/features/statistics/describe_group.h"
 #include "storage/internal_client/lookups.h"
+#include "storage/internal_client/topic_readers.h"
 
 namespace weir::statistics {
 namespace {
@@ -64,32 +65,6 @@ host::Task<GroupListService::AllGroups> GroupListService::ListAllGroups() {
     return all;
   };
   co_return co_await host::Computed(core_.host.work, std::move(merge));
-}
-
-host::Task<GroupListService::TopicReaders> GroupListService::FindReaders(std::string topic) {
-  TopicReaders readers;
-  std::set<NodeId> leaders;
-  for (const auto& [partition, leader] : storage::CoordinatorsIn(core_.image())) {
-    readers.unavailable_partitions.insert(partition.index.value());
-    leaders.insert(leader);
-  }
-  node::v1::FindConsumerGroupsRequest request;
-  request.set_topic(std::move(topic));
-  std::vector<host::Task<Answer<FindConsumerGroupsResponse>>> calls;
-  calls.reserve(leaders.size());
-  for (const NodeId leader : leaders) {
-    calls.push_back(core_.peers->Ask(leader, node::v1::NodeStatistics::kFindConsumerGroups, request,
-                                     coordinator::Peers::kPollPatience));
-  }
-  const auto results = co_await host::All(std::move(calls));
-  for (const auto& found : results) {
-    if (!found) continue;
-    readers.ids.insert(found->group_ids().begin(), found->group_ids().end());
-    for (const int32_t searched : found->partitions()) {
-      readers.unavailable_partitions.erase(searched);
-    }
-  }
-  co_return readers;
 }
 
 host::Task<Answer<FindConsumerGroupsResponse>> GroupListService::FindConsumerGroups(
@@ -146,11 +121,11 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
   if (!paging) co_return std::unexpected(paging.error());
   CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
   const bool names_topic = !request.topic().empty();
-  TopicReaders readers;
+  storage::TopicReaders readers;
   if (names_topic) {
     const auto topic = storage::FindTopic(core_.image(), request.topic());
     if (!topic) co_return std::unexpected(topic.error());
-    readers = co_await FindReaders(request.topic());
+    readers = co_await storage::FindReaders(core_.peers, request.topic());
   }
   const auto all = co_await all_groups_.Get();
 

@@ -34,13 +34,8 @@ class GroupListService {
 
     size_t size() const { return rows.size(); }
   };
-  struct TopicReaders {
-    std::set<std::string> ids;
-    std::set<int32_t> unavailable_partitions;
-  };
 
   host::Task<AllGroups> ListAllGroups();
-  host::Task<TopicReaders> FindReaders(std::string topic);
   // Adds the groups of one page to `response`, and takes deleted ones off its total.
   host::Task<void> DescribePage(std::vector<const GroupRow*> page, TopicFilter shows,
                                 admin::v1::ListGroupStatisticsResponse* response);

@@ -40,6 +40,10 @@ class Store {
   const std::string& folder() const { return log_.folder; }
   uint64_t bytes() const { return log_.segments.bytes(); }
   Suffix SuffixFrom(Offset from) const { return log_.segments.SuffixFrom(from); }
+  Offset StartUnder(const RetentionRules& rules, Offset limit, WallTime now) const {
+    return deleter_.PlanOf(rules, log_.ends.start, limit, now).start;
+  }
+  bool may_have_gaps() const { return log_.options.compacted || recovery_point_.has_gaps_marker(); }
   std::vector<ClosedSegment> ClosedSegments() const { return log_.segments.Closed(); }
 
   // Once, before anything is appended: puts what the journal has back into the files, and tells it
