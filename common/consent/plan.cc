@@ -76,7 +76,7 @@ int64_t Plan::Pin(std::string_view subject, int64_t now) {
 void Plan::Add(Loss loss) {
   Bind(Concat("loss ", loss.kind, ' ', loss.setting, ' ', loss.resource), loss.value);
   admin::v1::Effect::Loss& added = *effect_.add_losses();
-  added.set_kind(std::string(loss.kind));
+  added.set_kind(std::move(loss.kind));
   if (!loss.is_hidden) added.set_resource(std::move(loss.resource));
   if (loss.count) added.set_count(*loss.count);
   added.set_description(std::move(loss.description));

@@ -18,17 +18,17 @@
 namespace weir::consent {
 
 // The values of Effect.Loss.kind.
-inline constexpr std::string_view kRecords = "records";
-inline constexpr std::string_view kSkippedRecords = "skipped_records";
-inline constexpr std::string_view kRepeatedRecords = "repeated_records";
-inline constexpr std::string_view kOffsets = "offsets";
-inline constexpr std::string_view kBackups = "backups";
-inline constexpr std::string_view kSchemas = "schemas";
-inline constexpr std::string_view kTransactions = "transactions";
-inline constexpr std::string_view kReplicas = "replicas";
-inline constexpr std::string_view kAccess = "access";
-inline constexpr std::string_view kDurability = "durability";
-inline constexpr std::string_view kKeyOrder = "key_order";
+inline constexpr const char* kRecords = "records";
+inline constexpr const char* kSkippedRecords = "skipped_records";
+inline constexpr const char* kRepeatedRecords = "repeated_records";
+inline constexpr const char* kOffsets = "offsets";
+inline constexpr const char* kBackups = "backups";
+inline constexpr const char* kSchemas = "schemas";
+inline constexpr const char* kTransactions = "transactions";
+inline constexpr const char* kReplicas = "replicas";
+inline constexpr const char* kAccess = "access";
+inline constexpr const char* kDurability = "durability";
+inline constexpr const char* kKeyOrder = "key_order";
 
 enum class Destroys : uint8_t {
   // The method's name says so, and a call without a token goes ahead.
@@ -39,7 +39,7 @@ enum class Destroys : uint8_t {
 
 // The fields of Effect.Loss.
 struct Loss {
-  std::string_view kind;
+  std::string kind;
   std::string resource;
   std::optional<int64_t> count = {};
   std::string description;

@@ -5,9 +5,11 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <utility>
 #include <vector>
 
+#include "common/consent/plan.h"
 #include "common/edge/methods.h"
 #include "common/host/host.h"
 #include "controller/service/active.h"
@@ -90,6 +92,33 @@ class AdminCalls {
     return Change(std::move(command), [](const decide::Outcome&) { return Response(); });
   }
 
+  // Adds to the plan what the command does to tip().
+  using Planner = std::function<void(const AdminCalls&, const host::Caller&, const decide::Command&,
+                                     consent::Plan&)>;
+  // A change that can destroy: `Answer<decide::Command> command(caller, request)`. It is planned in
+  // the same turn in which it is decided, so nothing comes between the consent and the change.
+  template <class Request, class Response, class Commanding>
+  host::UnaryMethod ChangeWithConsent(
+      consent::Destroys destroys, Commanding command, Planner planner,
+      std::function<Response(const decide::Outcome&)> response = {}) const {
+    return [=, this](const host::Caller& caller, Bytes bytes, host::Reply reply) {
+      const auto effect = std::make_shared<admin::v1::Effect>();
+      std::function commanding = [=](const Request& request, Commanded commanded) {
+        commanded(command(caller, request));
+      };
+      std::function responding = [=](const decide::Outcome& outcome) {
+        Response out = response ? response(outcome) : Response();
+        *out.mutable_effect() = *effect;
+        return out;
+      };
+      std::function checking = [=, this](const Request& request) {
+        return ConsentCheck(caller, request.request_id(), consent::Plan::For(request, destroys),
+                            planner, effect);
+      };
+      ChangeWith(commanding, responding, checking)(caller, std::move(bytes), std::move(reply));
+    };
+  }
+
   // What only other controllers know: what each of `asked` says that it supports, in their order.
   void Inquire(std::vector<metadata::Voter> asked, Callback<void(Said)> then) const;
 
@@ -103,9 +132,17 @@ class AdminCalls {
   bool is_active() const { return machine_->is_active(); }
   const ActiveController& active() const { return *active_; }
   const metadata::Image& image() const { return machine_->committed(); }
+  const metadata::Image& tip() const { return machine_->tip(); }
   access::SecurityServices& security() const { return *security_; }
 
  private:
+  // The last word on a command before the machine decides it. It may be null.
+  using Check = std::function<Answer<void>(const decide::Command&)>;
+
+  Check ConsentCheck(const host::Caller& caller, const std::string& request_id,
+                     Answer<consent::Plan> plan, Planner planner,
+                     std::shared_ptr<admin::v1::Effect> effect) const;
+
   template <class Request, class Response>
   host::UnaryMethod ReadWith(
       std::function<Answer<Response>(const metadata::Image&, const Request&)> answer) const {
@@ -125,9 +162,10 @@ class AdminCalls {
   }
   template <class Request, class Response>
   host::UnaryMethod ChangeWith(std::function<void(const Request&, Commanded)> command,
-                               std::function<Response(const decide::Outcome&)> response) const {
-    return AtOnce<Request, Response>([this, command, response](const Request& request,
-                                                               edge::Respond<Response> respond) {
+                               std::function<Response(const decide::Outcome&)> response,
+                               std::function<Check(const Request&)> check_of = {}) const {
+    return AtOnce<Request, Response>([=, this](const Request& request,
+                                               edge::Respond<Response> respond) {
       auto tell = [this, response,
                    respond = std::move(respond)](MetadataDriver::Told told) mutable {
         if (!told.answer) return respond(WhyNot(told.answer.error()), {});
@@ -143,16 +181,18 @@ class AdminCalls {
       const bool has_id = !request.request_id().empty() && !only_judges;
       const uint32_t fingerprint = FingerprintOf(request);
       command(request, [this, has_id, only_judges, fingerprint,
+                        check = check_of ? check_of(request) : Check(),
                         tell = std::move(tell)](auto commanded) mutable {
         if (!commanded) return tell({std::unexpected(commanded.error()), 0});
         if (only_judges) decide::SetValidateOnly(*commanded);
         SetFingerprint(*commanded, fingerprint);
-        Decide(*std::move(commanded), has_id, std::move(tell));
+        Decide(*std::move(commanded), has_id, check, std::move(tell));
       });
     });
   }
 
-  void Decide(decide::Command command, bool has_id, MetadataDriver::Done done) const;
+  void Decide(decide::Command command, bool has_id, Check check, MetadataDriver::Done done) const;
+  void SubmitChecked(decide::Command command, const Check& check, MetadataDriver::Done done) const;
 
   host::Host host_;
   MetadataDriver* const machine_;

@@ -17,6 +17,7 @@
 #include "controller/service/admin_methods.h"
 #include "controller/service/admin_words.h"
 #include "controller/service/names.h"
+#include "controller/service/topic_effects.h"
 
 namespace weir::service {
 namespace {
@@ -248,13 +249,9 @@ host::Methods ConfigMethods(const AdminCalls* calls) {
       calls->ReadForCaller<admin::v1::ListConfigsRequest, admin::v1::ListConfigsResponse>(
           std::bind_front(ListConfigs, calls));
   methods[admin::v1::Configs::kUpdateConfigs] =
-      host::UnaryMethod([calls](const host::Caller& caller, Bytes bytes, host::Reply reply) {
-        const auto command = [calls, caller](const admin::v1::UpdateConfigsRequest& request) {
-          return UpdateConfigs(calls, caller, request);
-        };
-        calls->Change<admin::v1::UpdateConfigsResponse>(command)(caller, std::move(bytes),
-                                                                 std::move(reply));
-      });
+      calls->ChangeWithConsent<admin::v1::UpdateConfigsRequest, admin::v1::UpdateConfigsResponse>(
+          consent::Destroys::kAsSideEffect, std::bind_front(UpdateConfigs, calls),
+          PlanUpdateConfigs);
   return methods;
 }
 

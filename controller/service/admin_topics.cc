@@ -17,6 +17,7 @@
 #include "controller/service/admin_methods.h"
 #include "controller/service/admin_words.h"
 #include "controller/service/names.h"
+#include "controller/service/topic_effects.h"
 
 namespace weir::service {
 namespace {
@@ -361,12 +362,18 @@ host::Methods TopicMethods(const AdminCalls* calls, host::Random* random) {
         return CreateTopic(request, *random);
       },
       TopicCreated);
-  methods[admin::v1::Topics::kDeleteTopic] = calls->Change(DeleteTopic, TopicDeleted);
-  methods[admin::v1::Topics::kAddPartitions] = calls->Change(
-      [random](const admin::v1::AddPartitionsRequest& request) {
-        return AddPartitions(request, *random);
-      },
-      PartitionsAdded);
+  methods[admin::v1::Topics::kDeleteTopic] =
+      calls->ChangeWithConsent<admin::v1::DeleteTopicRequest, admin::v1::DeleteTopicResponse>(
+          consent::Destroys::kByName,
+          [](const host::Caller&, const auto& request) { return DeleteTopic(request); },
+          PlanDeleteTopic, TopicDeleted);
+  methods[admin::v1::Topics::kAddPartitions] =
+      calls->ChangeWithConsent<admin::v1::AddPartitionsRequest, admin::v1::AddPartitionsResponse>(
+          consent::Destroys::kAsSideEffect,
+          [random](const host::Caller&, const auto& request) {
+            return AddPartitions(request, *random);
+          },
+          PlanAddPartitions, PartitionsAdded);
   return methods;
 }
 

@@ -14,6 +14,10 @@ uint32_t FingerprintOf(const google::protobuf::Message& request) {
   const std::unique_ptr<google::protobuf::Message> redacted(request.New());
   redacted->CopyFrom(request);
   security::Redact(*redacted);
+  // A node confirms each attempt of its client with a token of its own.
+  if (const auto* token = request.GetDescriptor()->FindFieldByName("consent_token")) {
+    redacted->GetReflection()->ClearField(redacted.get(), token);
+  }
   // The type counts: DrainNode and RemoveNode of one node are the same bytes.
   return codec::Crc32c(metadata::SerializeDeterministically(*redacted),
                        codec::Crc32c(request.GetTypeName()));

@@ -2,6 +2,7 @@
 #include "storage/features/features.h"
 
 #include "storage/features/backup/backup_feature.h"
+#include "storage/features/consent/consent_feature.h"
 #include "storage/features/mirroring/mirror_features.h"
 #include "storage/features/queues/queues_feature.h"
 #include "storage/features/routes/routes_feature.h"
@@ -23,6 +24,7 @@ std::vector<std::unique_ptr<Feature>> MakeFeatures(const FeatureConfigs& configs
   features.push_back(std::make_unique<queues::QueuesFeature>(core, configs.queues));
   features.push_back(std::make_unique<statistics::StatisticsFeature>(core, configs.statistics));
   features.push_back(std::make_unique<record_service::SearchFeature>(core));
+  features.push_back(std::make_unique<consent::ConsentFeature>(core));
   registry::AddFeatures(core, configs.schemas, features);
   mirror::AddFeatures(core, configs.mirroring, features);
   return features;

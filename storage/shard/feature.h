@@ -36,6 +36,9 @@ class Feature : public ReplicaObserver {
 
   // These are asked for once, when all shards have started. A method without a rule is refused.
   virtual host::Methods ClientMethods() { return {}; }
+  // Replaces some of the client port's methods that the node forwards to the controller, which
+  // authorizes and audits them.
+  virtual void WrapForwarded(host::Methods& /*methods*/) {}
   virtual host::Methods InternalMethods() { return {}; }
   virtual access::RuleTable AccessRules() const { return {}; }
   // Opens a listener of its own (listener_flag.h). Only the first shard's instance is asked, when

@@ -153,6 +153,7 @@ host::Methods Shard::ClientMethods(host::Methods of_node) {
   if (node_.security().audit_sink != nullptr) {
     methods = access::WithChangeAudit(std::move(methods), security_->audit);
   }
+  for (const auto& feature : features_->all()) feature->WrapForwarded(of_node);
   methods.merge(of_node);
   client_methods_ = grpc_edge::WithQuotas(std::move(methods), host_, security_->quotas, catalog_);
   return guard_->Protect(client_methods_, access::Port::kClient);

@@ -131,6 +131,8 @@ const std::vector<std::string>& PureFolders() {
       "storage/log/retention.h",
       "storage/log/transactions.h",
       "storage/partition/proto_ids.h",
+      "storage/features/consent/core",
+      "storage/internal_client/record_count.h",
       "storage/features/mirroring/account/core",
       "storage/features/mirroring/admin/core",
       "storage/features/mirroring/check/core",
