@@ -6,9 +6,9 @@
 #include "cli/cluster/commands.h"
 #include "cli/cluster/mirrored_settings.h"
 #include "cli/cluster/topic_defaults.h"
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/topic_selection.h"
-#include "cli/tiering/given_up_records.h"
 #include "cli/words/setting_units.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/text/nearest.h"
@@ -77,13 +77,9 @@ host::Task<int> Get(Cluster& cluster, Common common, ConfigOptions options) {
 host::Task<int> Update(Cluster& cluster, Common common, ConfigOptions options,
                        admin::UpdateConfigsRequest request) {
   request.set_name(options.name());
-  request.set_validate_only(common.dry_run);
-  if (!options.node && !options.group && !options.subscription) {
-    const int code = co_await ConfirmGivenUpRecords(cluster, common, options.topic, request);
-    if (code != kOk) co_return code;
-  }
-  auto answer =
-      co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
+  const auto [declined, answer] = co_await AskWithConsent<admin::UpdateConfigsResponse>(
+      cluster, common, "Configs/UpdateConfigs", request, {"Change the settings?"});
+  if (declined) co_return *declined;
   if (!answer) co_return co_await ComplainOf(cluster, options, answer.error());
   if (!options.topic.empty()) co_await WarnOfMirroredSettings(cluster, options.topic, request);
   std::string status = StatusOf(common);

@@ -12,8 +12,6 @@
 #include "cli/manifest/format/parser.h"
 #include "cli/manifest/manifest_files.h"
 #include "cli/manifest/plan/plan.h"
-#include "cli/manifest/side_by_side.h"
-#include "cli/records/commands.h"
 #include "cli/words/joined.h"
 #include "common/flags/values.h"
 #include "common/metadata/internal_topics.h"
@@ -24,8 +22,6 @@ namespace manifest {
 namespace {
 
 constexpr size_t kDiagnosticsMax = 50;
-// Counting takes calls for each partition.
-constexpr size_t kCountedLossesMax = 100;
 constexpr size_t kLossesInQuestionMax = 10;
 
 struct ApplyArguments {
@@ -95,28 +91,11 @@ Diagnostics DenialsIn(const ClusterState& state, const Objects& wanted,
   return denials;
 }
 
-host::Task<bool> AddCount(Cluster& cluster, Loss& loss) {
-  const std::string records = co_await CountRecords(cluster, loss.topic);
-  loss.what += " (it has " + records + ")";
-  co_return true;
-}
-
-host::Task<void> CountLostRecords(Cluster& cluster, Changes& changes) {
-  std::vector<Loss*> losses;
-  for (Change& change : changes) {
-    for (Loss& loss : change.losses) {
-      if (!loss.topic.empty() && losses.size() < kCountedLossesMax) losses.push_back(&loss);
-    }
-  }
-  co_await SideBySide(cluster.host, losses.size(),
-                      [&](size_t i) { return AddCount(cluster, *losses[i]); });
-}
-
 int Confirm(const Common& common, const Changes& changes) {
   std::vector<std::string> losses;
   bool removes = false;
   for (const Change& change : changes) {
-    for (const Loss& loss : change.losses) losses.push_back(loss.what);
+    losses.insert(losses.end(), change.losses.begin(), change.losses.end());
     for (const Difference& each : change.differences) removes |= each.after.is_null();
   }
   const std::string question = "Apply " + Counted(changes.size(), "change");
@@ -124,10 +103,10 @@ int Confirm(const Common& common, const Changes& changes) {
   if (losses.size() > kLossesInQuestionMax) {
     const size_t more = losses.size() - kLossesInQuestionMax;
     losses.resize(kLossesInQuestionMax);
-    losses.push_back(std::to_string(more) + " more that --dry-run shows");
+    losses.push_back("and " + std::to_string(more) + " more that --dry-run shows");
   }
-  const std::string loss = Joined(losses, ", and ");
-  return Confirmed(common, "this destroys " + loss, question + ", and destroy " + loss + "?");
+  const std::string loss = Joined(losses, "; ");
+  return Confirmed(common, "this " + loss, "This " + loss + ". " + question + "?");
 }
 
 void PrintForPrograms(const Common& common, const Plan& plan, const Diagnostics& errors = {}) {
@@ -177,7 +156,6 @@ host::Task<int> ValidateAndExecute(Cluster& cluster, Common common, Plan plan) {
     PrintForPrograms(common, plan, refusals);
     co_return StopAt(refusals, kFailed);
   }
-  co_await CountLostRecords(cluster, plan.changes);
   PrintForPeople(common,
                  "Cluster " + plan.cluster_id + " at " + Joined(cluster.bootstrap, ",") + "\n");
   PrintForPeople(common, TextOfChanges(plan.changes, Terminal::Output()));
@@ -187,7 +165,7 @@ host::Task<int> ValidateAndExecute(Cluster& cluster, Common common, Plan plan) {
     PrintForPrograms(common, plan);
     co_return consent;
   }
-  const Diagnostics failures = co_await Execute(cluster, plan.changes);
+  const Diagnostics failures = co_await Execute(cluster, common, plan.changes);
   PrintForPrograms(common, plan, failures);
   if (!failures.empty()) co_return ReportFailure(common, plan.changes, failures);
   PrintForPeople(common, "Applied " + Counted(plan.changes.size(), "change") + ".\n");
@@ -216,20 +194,12 @@ bool SendsSecret(const Change& change) {
 }
 
 host::Task<int> Apply(Cluster& cluster, Common common, const Objects& wanted, PlanOptions options) {
-  Query query = QueryFor(wanted, options);
-  auto state = co_await ReadCluster(cluster, query);
+  const auto state = co_await ReadCluster(cluster, QueryFor(wanted, options));
   if (!state) co_return Complain(state.error());
   const Diagnostics denials = DenialsIn(*state, wanted, options);
   if (!denials.empty()) co_return StopAt(denials, kFailed);
   const std::vector<std::string> gaps = GapsIn(*state, options.prune);
   Plan plan = PlanChanges(wanted, *state, options);
-  if (plan.affects_all_topics) {
-    query.kinds.insert(Kind::kTopic);
-    query.selected.push_back({.id = {.kind = Kind::kTopic}});
-    state = co_await ReadCluster(cluster, query);
-    if (!state) co_return Complain(state.error());
-    plan = PlanChanges(wanted, *state, options);
-  }
   for (const std::string& gap : gaps) plan.warnings.push_back({{}, "for --prune, " + gap});
   Report(plan.warnings, /*are_warnings=*/true);
   if (plan.changes.empty() || !plan.mistakes.empty() || options.mode == Mode::kCheck) {
@@ -241,7 +211,7 @@ host::Task<int> Apply(Cluster& cluster, Common common, const Objects& wanted, Pl
   co_return co_await ValidateAndExecute(cluster, common, std::move(plan));
 }
 
-// A file such as /dev/fd/3 can be read only once, and a plan may be made twice.
+// A file such as /dev/fd/3 can be read only once, and several objects may name it.
 std::function<Result<std::string>(const SecretReference&)> SecretCache() {
   auto secrets = std::make_shared<std::map<std::pair<bool, std::string>, Result<std::string>>>();
   return [secrets](const SecretReference& reference) {

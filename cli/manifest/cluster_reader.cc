@@ -11,9 +11,9 @@
 #include "cli/manifest/format/rendering.h"
 #include "cli/manifest/format/route_pattern.h"
 #include "cli/manifest/format/setting.h"
-#include "cli/manifest/plan/retention.h"
 #include "cli/manifest/side_by_side.h"
 #include "cli/security/quota_words.h"
+#include "common/consent/hazards.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/pattern_version.h"
@@ -388,7 +388,7 @@ class ClusterReader {
 
   void TakeSettings(const Id& id, const admin::GetConfigsResponse& response) {
     if (id.kind == Kind::kTopic) {
-      for (const std::string_view key : kRetentionKeys) {
+      for (const std::string_view key : consent::kHazardKeys) {
         state_.topics[id.name].inherited.emplace(key, metadata::FindConfig(key)->default_value);
       }
     }
@@ -399,7 +399,7 @@ class ClusterReader {
                                        "the active controller is too old to tell which "
                                        "settings are set; see: weir version"};
       }
-      if (id.kind == Kind::kTopic && std::ranges::count(kRetentionKeys, config.key()) > 0) {
+      if (id.kind == Kind::kTopic && std::ranges::count(consent::kHazardKeys, config.key()) > 0) {
         state_.topics[id.name].inherited[config.key()] = config.default_value();
       }
       if (config.source() != own_source) continue;

@@ -12,8 +12,11 @@
 #include <vector>
 
 #include "cli/command/access_errors.h"
+#include "cli/command/consent.h"
 #include "cli/manifest/side_by_side.h"
 #include "cli/security/security_change.h"
+#include "common/api/changes.h"
+#include "common/consent/hazards.h"
 #include "common/host/sleep.h"
 #include "proto/admin/operations.pb.h"
 
@@ -60,10 +63,37 @@ void ShowReplicationWarnings(const Empty& response) {
     std::cerr << "weir: warning: " << warning << '\n';
 }
 
+// It is empty for a method that cannot destroy.
+admin::Effect EffectIn(const std::string& method, const Empty& response) {
+  admin::Effect effect;
+  const auto* field =
+      api::FindMethod("/weir.admin.v1." + method)->output_type()->FindFieldByName("effect");
+  const auto& fields = Empty::GetReflection()->GetUnknownFields(response);
+  for (int i = 0; field != nullptr && i < fields.field_count(); ++i) {
+    if (fields.field(i).number() != field->number()) continue;
+    effect.ParseFromString(fields.field(i).length_delimited());
+  }
+  return effect;
+}
+
+void NoteEffect(const admin::Effect& effect, Batch batch) {
+  Change& first = batch.front();
+  first.consent_token = effect.consent_token();
+  for (const auto& loss : effect.losses()) {
+    // An earlier manifest brings rights back.
+    if (loss.kind() == consent::kAccess || first.foreseen.contains(loss.resource())) continue;
+    const auto owner = std::ranges::find_if(
+        batch, [&](const Change& each) { return "topics/" + each.id.name == loss.resource(); });
+    (owner == batch.end() ? first : *owner).losses.push_back(loss.description());
+  }
+  if (first.losses.empty()) return;
+  for (const auto& each : effect.dependents()) first.dependents.push_back(each.description());
+}
+
 class Execution {
  public:
-  Execution(Cluster& cluster, Changes& changes, bool only_validates)
-      : cluster_(cluster), changes_(changes), only_validates_(only_validates) {
+  Execution(Cluster& cluster, const Common& common, Changes& changes)
+      : cluster_(cluster), common_(common), changes_(changes), only_validates_(common.dry_run) {
     for (const Change& change : changes) {
       changes_mirror_ |=
           change.stage == Stage::kGroupsAndMirrors && change.id.kind == Kind::kMirror;
@@ -95,7 +125,7 @@ class Execution {
   }
 
   // Null if there is nothing to send.
-  std::shared_ptr<Message> RequestOf(Batch batch) const {
+  std::shared_ptr<Message> RequestOf(Batch batch, bool is_preview) const {
     if (CallOf(batch.front()).request == nullptr) return nullptr;
     std::shared_ptr<Message> request(CallOf(batch.front()).request->New());
     for (const Change& change : batch) request->MergeFrom(*CallOf(change).request);
@@ -105,7 +135,10 @@ class Execution {
       reflection->SetBool(request.get(), unusual, cluster_.allows_unusual_names);
     }
     if (only_validates_ && !batch.front().can_be_validated) return request;
-    reflection->SetBool(request.get(), fields->FindFieldByName("validate_only"), only_validates_);
+    reflection->SetBool(request.get(), fields->FindFieldByName("validate_only"), is_preview);
+    if (const auto* token = fields->FindFieldByName("consent_token")) {
+      reflection->SetString(request.get(), token, batch.front().consent_token);
+    }
     reflection->SetString(request.get(), fields->FindFieldByName("request_id"),
                           cluster_.host.random.NextUuid().ToBytes());
     return request;
@@ -119,7 +152,7 @@ class Execution {
              failure.reason == "UNKNOWN_TOPIC_ID"));
   }
 
-  host::Task<client::Outcome<Empty>> Send(Batch batch) {
+  host::Task<client::Outcome<Empty>> Send(Batch batch, bool is_preview) {
     client::Routing::Patience patience = cluster_.patience;
     // The node talks to the mirror's source, which can take far longer than --timeout.
     if (batch.front().id.kind == Kind::kMirror) {
@@ -128,7 +161,7 @@ class Execution {
     }
     client::Admin calls(cluster_.host, cluster_.routing, patience);
     const Instant deadline = cluster_.host.clock.Now() + cluster_.patience.overall;
-    while (const std::shared_ptr<Message> request = RequestOf(batch)) {
+    while (const std::shared_ptr<Message> request = RequestOf(batch, is_preview)) {
       auto sent = co_await host::Await<client::Outcome<Empty>>([&](auto done) {
         calls.Call<Empty>(CallOf(batch.front()).method, *request, std::move(done));
       });
@@ -141,6 +174,19 @@ class Execution {
     co_return Empty();
   }
 
+  // An earlier change of this plan, or of somebody else, can add to a change's effect.
+  host::Task<client::Outcome<Empty>> SendWithConsent(Batch batch) {
+    const auto sent = co_await Send(batch, only_validates_);
+    if (sent || !NeedsNewConsent(sent.error())) co_return sent;
+    const auto preview = co_await Send(batch, /*is_preview=*/true);
+    if (!preview) co_return preview;
+    Complain(HeadingOf(batch.front()) + ": " + kChangedSincePreview);
+    const admin::Effect effect = EffectIn(batch.front().call.method, *preview);
+    if (AskForConsent(common_, {&effect, 1}, {"Go on?", Asks::kAlways}) != kOk) co_return sent;
+    batch.front().consent_token = effect.consent_token();
+    co_return co_await Send(batch, /*is_preview=*/false);
+  }
+
   // The cluster judges a value by bounds and defaults that this very plan may change.
   bool AwaitsClusterSettings(const Change& change, const client::Failure& failure) const {
     const auto is_named = [&](const std::string& key) { return failure.message.contains(key); };
@@ -150,8 +196,11 @@ class Execution {
 
   // Returns whether to go on.
   host::Task<bool> RunBatch(Batch batch) {
-    const auto sent = co_await Send(batch);
+    const auto sent = co_await SendWithConsent(batch);
     if (sent) {
+      if (only_validates_ && batch.front().can_be_validated) {
+        NoteEffect(EffectIn(batch.front().call.method, *sent), batch);
+      }
       if (only_validates_ && batch.front().stage == Stage::kReplicas)
         ShowReplicationWarnings(*sent);
       for (Change& change : batch) {
@@ -186,6 +235,7 @@ class Execution {
   }
 
   Cluster& cluster_;
+  const Common common_;
   Changes& changes_;
   const bool only_validates_;
   bool changes_mirror_ = false;
@@ -196,14 +246,14 @@ class Execution {
 }  // namespace
 
 host::Task<Diagnostics> Validate(Cluster& cluster, Changes& changes) {
-  Execution execution(cluster, changes, /*only_validates=*/true);
+  Execution execution(cluster, {.dry_run = true}, changes);
   co_await execution.Run(changes);
   co_return execution.Failures();
 }
 
-host::Task<Diagnostics> Execute(Cluster& cluster, Changes& changes) {
+host::Task<Diagnostics> Execute(Cluster& cluster, Common common, Changes& changes) {
   for (Change& change : changes) change.status = Status::kPending;
-  Execution execution(cluster, changes, /*only_validates=*/false);
+  Execution execution(cluster, common, changes);
   for (auto first = changes.begin(); first != changes.end();) {
     const Stage stage = first->stage;
     const auto end =

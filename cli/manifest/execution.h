@@ -7,10 +7,12 @@
 
 namespace weir::cli::manifest {
 
-// Changes nothing, and returns every refusal. The cluster must know validate_only (CheckDryRun).
+// Changes nothing, notes each change's effect, and returns every refusal. The cluster must know
+// validate_only (CheckDryRun).
 host::Task<Diagnostics> Validate(Cluster& cluster, Changes& changes);
 
-// Stage by stage. It stops at the first failure, and returns those of the calls under way.
-host::Task<Diagnostics> Execute(Cluster& cluster, Changes& changes);
+// Stage by stage. It stops at the first failure, and returns those of the calls under way. It
+// asks again about a change that would do more than Validate has found.
+host::Task<Diagnostics> Execute(Cluster& cluster, Common common, Changes& changes);
 
 }  // namespace weir::cli::manifest

@@ -15,7 +15,4 @@ void AddRecordsCommands(CLI::App& app, Invocation& invocation);
 void AddTrimCommand(CLI::App* topic_noun, Invocation& invocation);
 void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation);
 
-// For a confirmation, as in "up to 12 records".
-host::Task<std::string> CountRecords(Cluster& cluster, std::string topic);
-
 }  // namespace weir::cli

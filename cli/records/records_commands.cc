@@ -250,17 +250,6 @@ void AddDeleting(CLI::App* verb, Invocation& invocation, const std::string& exam
 
 }  // namespace
 
-host::Task<std::string> CountRecords(Cluster& cluster, std::string topic) {
-  const auto located = co_await LocateTopic(cluster, topic);
-  if (!located) co_return kUncounted;
-  std::vector<int32_t> partitions;
-  for (const auto& each : located->partitions()) {
-    if (each.leader() < 0) co_return kUncounted;
-    partitions.push_back(each.partition());
-  }
-  co_return co_await CountBefore(cluster, std::move(topic), std::move(partitions), int64_t{-1});
-}
-
 void AddOffsetsCommand(CLI::App* topic_noun, Invocation& invocation) {
   auto options = std::make_shared<OffsetsOptions>();
   CLI::App* offsets =

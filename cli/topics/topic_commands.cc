@@ -5,6 +5,7 @@
 #include <set>
 
 #include "cli/cluster/commands.h"
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/command/topic_selection.h"
@@ -14,7 +15,6 @@
 #include "cli/tiering/commands.h"
 #include "cli/tiering/tiering_output.h"
 #include "cli/topics/commands.h"
-#include "cli/topics/topic_dependents.h"
 #include "cli/words/joined.h"
 #include "cli/words/moment.h"
 #include "cli/words/setting_units.h"
@@ -228,9 +228,9 @@ host::Task<int> AddPartitions(Cluster& cluster, Common common, std::string topic
   admin::AddPartitionsRequest request;
   request.set_name("topics/" + topic);
   request.set_partition_count(count);
-  request.set_validate_only(common.dry_run);
-  auto answer =
-      co_await AskToChange<admin::AddPartitionsResponse>(cluster, "Topics/AddPartitions", request);
+  const auto [declined, answer] = co_await AskWithConsent<admin::AddPartitionsResponse>(
+      cluster, common, "Topics/AddPartitions", request, {"Add the partitions?"});
+  if (declined) co_return *declined;
   if (!answer) co_return co_await ComplainOfTopic(cluster, topic, answer.error());
   co_await TellWhoIsAway(cluster, topic);
   Listing listing({"topic", "status", "partitions"});
@@ -239,36 +239,36 @@ host::Task<int> AddPartitions(Cluster& cluster, Common common, std::string topic
   co_return kOk;
 }
 
-host::Task<int> ConfirmDeletion(Cluster& cluster, Common common, std::vector<std::string> topics) {
-  if (common.yes || common.dry_run) co_return kOk;
-  std::vector<std::string> losses;
-  for (const std::string& topic : topics) {
-    const std::string records = co_await CountRecords(cluster, topic);
-    losses.push_back(topic + " with " + records);
-  }
-  const std::string loss = Joined(losses, ", and ");
-  co_return Confirmed(common, "this deletes " + loss, "Delete " + loss + "?");
-}
-
 host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string> words) {
+  using Response = admin::DeleteTopicResponse;
   const auto selected = co_await SelectTopics(cluster, words);
   if (!selected) co_return Complain(selected.error());
   const std::vector<std::string>& topics = *selected;
-  const auto reached = co_await LocateTopic(cluster, topics.front());
-  if (!reached && reached.error().is_transient()) co_return Complain(reached.error());
-  co_await WarnOfDependents(cluster, std::set(topics.begin(), topics.end()));
-  if (int code = co_await ConfirmDeletion(cluster, common, topics); code != kOk) co_return code;
-  if (int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
+  std::vector<admin::DeleteTopicRequest> requests(topics.size());
+  std::vector<client::Outcome<Response>> answers;
+  std::vector<admin::Effect> effects;
+  for (size_t i = 0; i < topics.size(); ++i) {
+    requests[i].set_name("topics/" + topics[i]);
+    requests[i].set_validate_only(true);
+    answers.push_back(co_await Ask<Response>(cluster, "Topics/DeleteTopic", requests[i]));
+    if (!answers[i] && answers[i].error().is_transient()) co_return Complain(answers[i].error());
+    if (answers[i]) effects.push_back(answers[i]->effect());
+  }
+  const Question question{"Delete " + Joined(topics, ", ") + "?",
+                          effects.empty() ? Asks::kIfRequired : Asks::kAlways};
+  if (int code = AskForConsent(common, effects, question); code != kOk) co_return code;
   Listing listing({"topic", "status"});
   int code = kOk;
-  for (const std::string& topic : topics) {
-    admin::DeleteTopicRequest request;
-    request.set_name("topics/" + topic);
-    request.set_validate_only(common.dry_run);
-    auto answer = co_await host::Await<client::Outcome<admin::DeleteTopicResponse>>(
-        [&](auto done) { cluster.admin.DeleteTopic(request, std::move(done)); });
-    if (!answer) code = co_await ComplainOfTopic(cluster, topic, answer.error());
-    listing.Add({topic, answer ? StatusOf(common) : answer.error().reason});
+  for (size_t i = 0; i < topics.size(); ++i) {
+    if (answers[i] && !common.dry_run) {
+      const auto [declined, deleted] = co_await ConfirmEffect<Response>(
+          cluster, common, "Topics/DeleteTopic", requests[i], answers[i]->effect().consent_token(),
+          {"Delete " + topics[i] + "?", Asks::kAlways});
+      if (declined) co_return *declined;
+      answers[i] = deleted;
+    }
+    if (!answers[i]) code = co_await ComplainOfTopic(cluster, topics[i], answers[i].error());
+    listing.Add({topics[i], answers[i] ? StatusOf(common) : answers[i].error().reason});
   }
   Print(common, listing);
   co_return code;
@@ -308,10 +308,12 @@ void AddAddPartitions(CLI::App* noun, Invocation& invocation) {
       ->check(CLI::PositiveNumber);
   add->footer(
       "This cannot be undone, and later records of a key may go to another partition.\n"
+      "For a compacted topic that has records, it asks first.\n"
       "Examples:\n"
       "  weir topic add-partitions orders 12");
   AddFormat(add, invocation);
   AddDryRun(add, invocation);
+  AddYes(add, invocation);
   OnCluster(add, invocation, [topic, count](Cluster& cluster, Common common) {
     return ForEachTopic(cluster, common, {*topic},
                         [count](Cluster& at, Common each, std::string name) {

@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "cli/cluster/topic_defaults.h"
+#include "cli/command/consent.h"
 #include "common/metadata/cluster_config_table.h"
 
 namespace weir::cli {
@@ -82,8 +83,9 @@ host::Task<int> ApplyStartupSettings(Cluster& cluster, std::string folder, Setti
     setting.set_value(value);
     own[key] = value;
   }
-  const auto updated =
-      co_await AskToChange<admin::UpdateConfigsResponse>(cluster, "Configs/UpdateConfigs", request);
+  // Whoever starts a broker with a variable has consented to it, as with Kafka.
+  const auto [declined, updated] = co_await AskWithConsent<admin::UpdateConfigsResponse>(
+      cluster, {.yes = true}, "Configs/UpdateConfigs", request, {});
   if (!updated) co_return Complain(updated.error());
   co_return (std::ofstream(path) << Dumped(own)).flush() ? kOk : Complain("cannot write " + path);
 }

@@ -88,7 +88,7 @@ void PruneUser(Planner& planner, const Object& live) {
   request.set_name("users/" + live.id.name);
   Change& change = planner.Add(Action::kDelete, live, Stage::kPrunedPrincipals, {},
                                Call::Of("Users/DeleteUser", std::move(request)));
-  change.losses.push_back({"the password and delegation tokens of " + live.id.ToString()});
+  change.losses.push_back("destroys the password and delegation tokens of " + live.id.ToString());
 }
 
 void PlanRole(Planner& planner, const Object& object, const Object* live) {
@@ -133,8 +133,8 @@ void PruneRole(Planner& planner, const Object& live) {
                   Call::Of("Roles/DeleteRole", std::move(request)));
   const Object* acls = planner.state.Find(of_acls);
   if (acls == nullptr || planner.Deletes(of_acls)) return;
-  change.losses.push_back(
-      {"the ACLs of " + live.id.ToString() + " (" + std::to_string(acls->acls.size()) + ")"});
+  change.losses.push_back("destroys the ACLs of " + live.id.ToString() + " (" +
+                          std::to_string(acls->acls.size()) + ")");
 }
 
 void PlanAcl(Planner& planner, const Object& object, const Object* live) {

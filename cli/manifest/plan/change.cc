@@ -44,8 +44,8 @@ Json JsonOfChange(const Change& change) {
     each["old"] = difference.before;
     each["new"] = difference.after;
   }
-  json["destroys"] = Json::array();
-  for (const Loss& loss : change.losses) json["destroys"].push_back(loss.what);
+  json["destroys"] = change.losses;
+  json["affects"] = change.dependents;
   return json;
 }
 
@@ -82,9 +82,10 @@ std::string TextOfChanges(const Changes& changes, const Terminal& terminal) {
     for (const Difference& each : change.differences) {
       text += "    " + LineOf(change, each, terminal) + '\n';
     }
-    for (const Loss& loss : change.losses) {
-      text += "    " + terminal.Painted(Colour::kRed, "! destroys " + loss.what) + '\n';
+    for (const std::string& loss : change.losses) {
+      text += "    " + terminal.Painted(Colour::kRed, "! " + loss) + '\n';
     }
+    for (const std::string& dependent : change.dependents) text += "    ! " + dependent + '\n';
   }
   return text;
 }

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -87,12 +88,6 @@ struct Call {
   }
 };
 
-struct Loss {
-  std::string what;
-  // The topic whose records it concerns, if any.
-  std::string topic = {};
-};
-
 struct Change {
   Action action = Action::kUpdate;
   Id id;
@@ -105,7 +100,14 @@ struct Change {
   bool can_be_validated = true;
   Call partial_check;
   // What cannot be brought back by applying an earlier manifest.
-  std::vector<Loss> losses;
+  // Each completes "This ...". The cluster names them when it validates the change.
+  std::vector<std::string> losses;
+  // Groups, queues and routes that the losses affect.
+  std::vector<std::string> dependents;
+  std::string consent_token;
+  // The cluster previews each change alone, so for these resources it cannot tell what the change
+  // does after the earlier ones. The plan has their losses.
+  std::set<std::string> foreseen;
   Status status = Status::kPending;
   std::string error;
 };

@@ -23,7 +23,7 @@ struct TopicState {
   // It is not pruned: the audit log goes there, or it is too new to tell whether it is mirrored.
   bool is_protected = false;
   bool is_tiered = false;
-  // The cluster's values of kRetentionKeys. Empty if the topic's settings were not read.
+  // The cluster's values of consent::kHazardKeys. Empty if the topic's settings were not read.
   SettingTexts inherited;
   // As in admin::Topic.
   std::string origin_mirror = {};

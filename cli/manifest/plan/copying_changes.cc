@@ -8,7 +8,7 @@
 #include "cli/manifest/format/keys.h"
 #include "cli/manifest/format/mirror_fields.h"
 #include "cli/manifest/plan/planner.h"
-#include "cli/manifest/plan/retention.h"
+#include "common/consent/hazards.h"
 #include "common/security/identity.h"
 #include "common/text/nearest.h"
 #include "proto/admin/routes.pb.h"
@@ -145,19 +145,19 @@ Request ForMirror(const Object& mirror, const admin::MirrorSecrets& secrets) {
   return request;
 }
 
-std::vector<Loss> LossesOf(const Object& mirror, const Object& live) {
-  std::vector<Loss> losses;
-  const std::string records = "records in the topics of " + mirror.id.ToString();
+std::vector<std::string> LossesOf(const Object& mirror, const Object& live) {
+  std::vector<std::string> losses;
+  const std::string records = "destroys records in the topics of " + mirror.id.ToString();
   if (mirror.fields.contains("follow-deletions") && !live.fields.contains("follow-deletions")) {
-    losses.push_back({records + " that the source has deleted"});
+    losses.push_back(records + " that the source has deleted");
   }
   const Json excluded = mirror.Field("exclude-settings");
   for (const Json& filter : live.Field("exclude-settings")) {
     const std::string key = TextOf(filter);
-    const bool matters =
-        key.contains('*') || std::ranges::count(kRetentionKeys, key.substr(key.find(':') + 1)) > 0;
+    const bool matters = key.contains('*') || std::ranges::count(consent::kHazardKeys,
+                                                                 key.substr(key.find(':') + 1)) > 0;
     if (!matters || std::find(excluded.begin(), excluded.end(), filter) != excluded.end()) continue;
-    losses.push_back({records + " that the source's " + key + " does not keep"});
+    losses.push_back(records + " that the source's " + key + " does not keep");
   }
   return losses;
 }
@@ -198,7 +198,7 @@ void PruneRoute(Planner& planner, const Object& live) {
   Change& change = planner.Add(Action::kDelete, live,
                                is_replaced ? Stage::kPrunedRoutes : Stage::kUnreplacedRoutes, {},
                                Call::Of("Routes/DeleteRoute", std::move(request)));
-  change.losses.push_back({"the position of " + live.id.ToString() + ", with " + behind});
+  change.losses.push_back("destroys the position of " + live.id.ToString() + ", with " + behind);
 }
 
 void PlanMirror(Planner& planner, const Object& object, const Object* live) {
@@ -227,7 +227,7 @@ void PruneMirror(Planner& planner, const Object& live) {
   request.set_name("mirrors/" + live.id.name);
   Change& change = planner.Add(Action::kDelete, live, Stage::kPrunedMirrors, {},
                                Call::Of("Mirrors/DeleteMirror", std::move(request)));
-  change.losses.push_back({live.id.ToString() + " and its secrets; its topics stay"});
+  change.losses.push_back("destroys " + live.id.ToString() + " and its secrets; its topics stay");
 }
 
 void CheckTopicsInUse(Planner& planner) {

@@ -236,7 +236,7 @@ Plan PlanChanges(const Objects& wanted, const ClusterState& state, const PlanOpt
   }
   for (const Selector& scope : options.prune) CheckPruneScope(planner, scope);
   for (const Selector& kept : options.keep) WarnOfUnusedKeep(planner, kept);
-  FindLostRecords(planner);
+  OrderSettingChanges(planner);
   CheckTopicNames(planner);
   CheckTopicsInUse(planner);
   WarnOfMirrorConflicts(planner);

@@ -39,9 +39,6 @@ struct Plan {
   // If there are any, no change may be made.
   Diagnostics mistakes;
   Diagnostics warnings;
-  // A default for all topics changes, so the plan knows its losses only if the state has the
-  // settings of all topics.
-  bool affects_all_topics = false;
   std::string cluster_id;
 };
 

@@ -7,6 +7,8 @@
 
 #include "cli/manifest/format/parser.h"
 #include "cli/manifest/plan/planner.h"
+#include "common/consent/hazards.h"
+#include "common/metadata/cluster_config_table.h"
 #include "common/security/authorizer.h"
 #include "proto/admin/mirrors.pb.h"
 
@@ -28,10 +30,9 @@ class Planning : public testing::Test {
     for (auto& [id, object] : state_.objects) {
       object.place = {};
       if (id.kind != Kind::kTopic) continue;
-      state_.topics[id.name].inherited = {
-          {"cleanup.policy", "delete"},       {"remote.log.delete.on.disable", "false"},
-          {"remote.storage.enable", "false"}, {"min.compaction.lag.ms", "0"},
-          {"retention.bytes", "-1"},          {"retention.ms", "604800000"}};
+      for (const std::string_view key : consent::kHazardKeys) {
+        state_.topics[id.name].inherited.emplace(key, metadata::FindConfig(key)->default_value);
+      }
     }
   }
 
@@ -88,37 +89,12 @@ TEST_F(Planning, KeepsWhatTheFilesLeaveOutUntilItIsPruned) {
             "f:1: topic a keeps what the file does not list: retention.ms; --prune config resets "
             "that\n");
   options_.prunes_settings = true;
-  EXPECT_EQ(Apply("{kind: topic, name: a}"),
-            "~ topic a\n    - retention.ms: 30d\n    ! destroys records of a older than 7d\n");
+  EXPECT_EQ(Apply("{kind: topic, name: a}"), "~ topic a\n    - retention.ms: 30d\n");
 }
 
 TEST_F(Planning, KeepsTheMinimumOfInSyncReplicasThatANewClusterHas) {
   Has("{kind: cluster, config: {min.insync.replicas: 2, num.partitions: 2}}");
   EXPECT_EQ(Apply("{kind: cluster}", {"cluster"}), "~ cluster\n    - num.partitions: 2\n");
-}
-
-TEST_F(Planning, NamesTheRecordsThatASettingDestroys) {
-  for (const auto& [before, after, lost] : std::vector<std::array<std::string, 3>>{
-           {"", "retention.ms: 1d", "older than 1d"},
-           {"", "retention.ms: -1", ""},
-           {"retention.ms: -1", "retention.ms: 900d", "older than 900d"},
-           {"", "retention.bytes: 1GiB", "beyond 1GiB in a partition"},
-           {"", "cleanup.policy: compact", "whose key has a later record"},
-           {"cleanup.policy: compact, min.compaction.lag.ms: 1d", "min.compaction.lag.ms: 0",
-            "whose key has a later record"},
-           {"min.compaction.lag.ms: 1d", "min.compaction.lag.ms: 0", ""},
-           {"cleanup.policy: compact", "retention.ms: 1d", ""},
-           {"cleanup.policy: compact", "cleanup.policy: delete", "older than 7d"},
-           {"remote.storage.enable: true", "remote.storage.enable: false", ""},
-           {"", "remote.log.delete.on.disable: true", ""},
-           {"remote.storage.enable: true, remote.log.delete.on.disable: true",
-            "remote.storage.enable: false", "that are only in the bucket"}}) {
-    Has("{kind: topic, name: a, config: {" + before + "}}");
-    Apply("{kind: topic, name: a, config: {" + after + "}}");
-    const std::vector<Loss>& losses = plan_.changes.at(0).losses;
-    EXPECT_EQ(losses.empty() ? "" : losses[0].what, lost.empty() ? "" : "records of a " + lost)
-        << before << " to " << after;
-  }
 }
 
 TEST_F(Planning, OverridesADefaultBeforeItLowersIt) {
@@ -127,9 +103,15 @@ TEST_F(Planning, OverridesADefaultBeforeItLowersIt) {
   EXPECT_EQ(Apply("{kind: cluster, config: {retention.ms: 1d}},"
                   "{kind: topic, name: a, config: {retention.ms: 7d}}"),
             "~ topic a\n    + retention.ms: 7d\n"
-            "~ cluster\n    + retention.ms: 1d\n    ! destroys records of b older than 1d\n");
-  state_.partial_kinds = {Kind::kTopic};
-  EXPECT_SAYS(Apply("{kind: cluster, config: {retention.ms: 1d}}"), "that you may not describe");
+            "~ cluster\n    + retention.ms: 1d\n");
+  EXPECT_EQ(plan_.changes.back().foreseen, std::set<std::string>{"topics/a"});
+}
+
+TEST_F(Planning, NamesALossThatOnlyTwoChangesTogetherCause) {
+  Has("{kind: topic, name: a, config: {retention.ms: 2d}}");
+  options_.prunes_settings = true;
+  EXPECT_SAYS(Apply("{kind: cluster, config: {retention.ms: 1d}}, {kind: topic, name: a}"),
+              "! deletes the records of a that are older than 1d");
 }
 
 TEST_F(Planning, RefusesWhatCannotBeChanged) {
@@ -152,8 +134,7 @@ TEST_F(Planning, PrunesOnlyWithinAScopeThatTheFilesKnow) {
   Has("{kind: topic, name: a-1}, {kind: topic, name: a-2}, {kind: topic, name: a-copy},"
       "{kind: topic, name: b}, {kind: role, name: r}");
   state_.topics["a-copy"].is_mirrored = true;
-  EXPECT_EQ(Apply("{kind: topic, name: a-1}", {"topic:a-*", "route"}),
-            "- topic a-2\n    ! destroys all records of a-2\n");
+  EXPECT_EQ(Apply("{kind: topic, name: a-1}", {"topic:a-*", "route"}), "- topic a-2\n");
   EXPECT_SAYS(Apply("{kind: role, name: r}", {"topic"}), "--prune topic would remove all");
   EXPECT_SAYS(Apply("{kind: role, name: r}", {"topic:b"}), "- topic b\n");
   EXPECT_SAYS(Apply("{kind: topic, name: a-1},"

@@ -62,7 +62,7 @@ std::string WhySpared(const Planner& planner, const Id& id);
 bool RunsARoute(const Planner& planner, const std::string& principal);
 
 // These judge the changes together.
-void FindLostRecords(Planner& planner);
+void OrderSettingChanges(Planner& planner);
 void CheckTopicNames(Planner& planner);
 void CheckTopicsInUse(Planner& planner);
 void WarnOfMirrorConflicts(Planner& planner);

@@ -7,7 +7,7 @@
 
 #include "cli/manifest/format/setting.h"
 #include "cli/manifest/plan/planner.h"
-#include "cli/manifest/plan/retention.h"
+#include "common/consent/hazards.h"
 #include "common/metadata/cluster_config_table.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/operations.pb.h"
@@ -73,17 +73,13 @@ void PlanReplicas(Planner& planner, const Object& object, const Object& live) {
                                {Difference{"replicas", before, count, place.line}},
                                Call::Of("Operations/ChangeReplication", std::move(request)));
   if (count >= present) return;
-  change.losses.push_back({std::to_string(present - count) + " of the " + std::to_string(present) +
-                           " replicas of each partition of " + object.id.name});
+  change.losses.push_back("destroys " + std::to_string(present - count) + " of the " +
+                          std::to_string(present) + " replicas of each partition of " +
+                          object.id.name);
 }
 
-bool IsRetentionKey(const std::string& key) { return std::ranges::count(kRetentionKeys, key) > 0; }
-
-// Null if the object's settings do not change.
-using SettingChanges = std::map<Id, Change*>;
-Change* Find(const SettingChanges& changes, const Id& id) {
-  const auto found = changes.find(id);
-  return found == changes.end() ? nullptr : found->second;
+bool IsHazardKey(const std::string& key) {
+  return std::ranges::count(consent::kHazardKeys, key) > 0;
 }
 
 // The settings that `change` sets, and without a value those that it resets.
@@ -115,22 +111,29 @@ SettingTexts RetentionAfter(const Object& live, SettingTexts settings, const Cha
 }
 
 // The two changes are separate calls, so what holds between them must not destroy records either.
-void FindLostRecordsOf(const Object& live, const TopicState& topic, Change* of_cluster,
-                       Change* of_topic) {
-  const SettingTexts before = RetentionAfter(live, topic.inherited, nullptr, nullptr);
-  const auto lost_after = [&](const Change* cluster, const Change* own) {
-    return RecordsLost(before, RetentionAfter(live, topic.inherited, cluster, own),
-                       topic.is_tiered);
+void OrderChangesOf(const Object& live, const TopicState& topic, Change& of_cluster,
+                    Change& of_topic) {
+  const auto settings_after = [&](const Change* cluster, const Change* own) {
+    return [settings = RetentionAfter(live, topic.inherited, cluster, own)](std::string_view key) {
+      return settings.at(std::string(key));
+    };
   };
-  std::set<std::string> lost = lost_after(of_cluster, of_topic);
-  if (of_topic != nullptr && !std::ranges::includes(lost, lost_after(of_cluster, nullptr))) {
-    of_topic->stage = Stage::kTopicsBeforeCluster;
-    lost.merge(lost_after(nullptr, of_topic));
+  const auto lost_after = [&](const Change* cluster, const Change* own) {
+    std::set<std::string> lost;
+    for (const consent::Loss& loss :
+         consent::TopicHazards({live.id.name, topic.is_tiered, topic.most_replica_count},
+                               settings_after(nullptr, nullptr), settings_after(cluster, own))) {
+      lost.insert(loss.description);
+    }
+    return lost;
+  };
+  std::set<std::string> lost = lost_after(&of_cluster, &of_topic);
+  if (!std::ranges::includes(lost, lost_after(&of_cluster, nullptr))) {
+    of_topic.stage = Stage::kTopicsBeforeCluster;
+    lost.merge(lost_after(nullptr, &of_topic));
   }
-  Change* cause = of_topic != nullptr ? of_topic : of_cluster;
-  for (const std::string& which : lost) {
-    cause->losses.push_back({"records of " + live.id.name + " " + which, live.id.name});
-  }
+  of_topic.losses.assign(lost.begin(), lost.end());
+  for (Change* each : {&of_cluster, &of_topic}) each->foreseen.insert("topics/" + live.id.name);
 }
 
 }  // namespace
@@ -166,33 +169,22 @@ void PruneTopic(Planner& planner, const Object& live) {
   // By id, so that a topic which was recreated since the question stays.
   admin::DeleteTopicRequest request;
   request.set_topic_id(planner.state.topics.at(live.id.name).topic_id);
-  Change& change = planner.Add(Action::kDelete, live, Stage::kPrunedTopicsAndQuotas, {},
-                               Call::Of("Topics/DeleteTopic", std::move(request)));
-  change.losses.push_back({"all records of " + live.id.name, live.id.name});
+  planner.Add(Action::kDelete, live, Stage::kPrunedTopicsAndQuotas, {},
+              Call::Of("Topics/DeleteTopic", std::move(request)));
 }
 
-void FindLostRecords(Planner& planner) {
-  SettingChanges changes;
+void OrderSettingChanges(Planner& planner) {
+  std::map<Id, Change*> changes;
   for (Change& change : planner.plan.changes) {
     const bool matters = change.call.method == "Configs/UpdateConfigs" &&
-                         std::ranges::any_of(change.differences, IsRetentionKey, &Difference::key);
+                         std::ranges::any_of(change.differences, IsHazardKey, &Difference::key);
     if (matters) changes[change.id] = &change;
   }
-  Change* of_cluster = Find(changes, {Kind::kCluster, ""});
-  planner.plan.affects_all_topics = of_cluster != nullptr;
-  bool has_unread_topics = planner.state.partial_kinds.contains(Kind::kTopic);
-  for (const auto& [name, topic] : planner.state.topics) {
-    const Id id{Kind::kTopic, name};
-    Change* of_topic = Find(changes, id);
-    if ((of_cluster == nullptr && of_topic == nullptr) || planner.Deletes(id)) continue;
-    if (topic.inherited.empty()) {
-      has_unread_topics = true;
-    } else {
-      FindLostRecordsOf(*planner.state.Find(id), topic, of_cluster, of_topic);
-    }
-  }
-  if (of_cluster != nullptr && has_unread_topics) {
-    of_cluster->losses.push_back({"whatever this removes from topics that you may not describe"});
+  const auto of_cluster = changes.extract({Kind::kCluster, ""});
+  if (!of_cluster) return;
+  for (const auto& [id, of_topic] : changes) {
+    OrderChangesOf(*planner.state.Find(id), planner.state.topics.at(id.name), *of_cluster.mapped(),
+                   *of_topic);
   }
 }
 
