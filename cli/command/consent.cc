@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "cli/command/commands.h"
+#include "cli/output/terminal.h"
 
 namespace weir::cli {
 
@@ -12,12 +13,17 @@ int AskForConsent(const Common& common, std::span<const admin::v1::Effect> effec
   std::cout.flush();
   bool is_required = question.asks == Asks::kAlways;
   for (const admin::v1::Effect& effect : effects) {
-    is_required |= effect.is_consent_required();
+    is_required |= effect.is_consent_required() ||
+                   (question.asks == Asks::kIfAnyLoss && !effect.losses().empty());
     for (const auto& loss : effect.losses()) Complain("this " + loss.description());
     for (const auto& each : effect.dependents()) Complain("warning: " + each.description());
   }
   if (is_required) return Confirmed(common, "nothing was changed", question.text);
   return question.asks == Asks::kIfAttended ? ConfirmedIfAttended(common, question.text) : kOk;
+}
+
+bool NeedsToken(const Common& common, const admin::v1::Effect& effect) {
+  return effect.is_consent_required() || (!common.yes && IsAttended());
 }
 
 }  // namespace weir::cli

@@ -20,6 +20,8 @@ enum class Asks : uint8_t {
   kIfRequired,
   // Also if a person is at the terminal. A script goes ahead without --yes.
   kIfAttended,
+  // As kAlways, unless nothing is lost.
+  kIfAnyLoss,
   kAlways,
 };
 
@@ -38,57 +40,79 @@ inline bool NeedsNewConsent(const client::Failure& failure) {
 }
 inline constexpr const char* kChangedSincePreview = "the cluster has changed since that preview";
 
+// False if the method works without a token and no person has answered. A busy cluster then need
+// not fail the command.
+bool NeedsToken(const Common& common, const admin::v1::Effect& effect);
+
 template <class Response>
 struct Consented {
   // If it is set, nobody has consented. That has been said, and the command exits with this code.
-  std::optional<int> declined;
+  std::optional<int> declined = {};
   // With --dry-run, the preview.
-  client::Outcome<Response> response;
+  client::Outcome<Response> response = {};
 };
 
-// Sends a request with the token that was consented to. If the cluster has changed since, it shows
-// the new effect and asks again.
-template <class Response, class Request>
-host::Task<Consented<Response>> ConfirmEffect(Cluster& cluster, Common common, std::string method,
-                                              Request request, std::string token, Question question,
+// A function that sends a request to `method`, with a new request id for each change.
+template <class Response>
+auto CallerOf(Cluster& cluster, std::string method) {
+  return [&cluster, method = std::move(method)](auto request) {
+    if constexpr (requires { request.request_id(); }) {
+      if (!request.validate_only()) return AskToChange<Response>(cluster, method, request);
+    }
+    return Ask<Response>(cluster, method, request);
+  };
+}
+
+// Sends a request with the token of the effect that was consented to. If the cluster has changed
+// since, it shows the new effect and asks again. `call(request)` returns a task of the outcome.
+template <class Response, class Request, class Call>
+host::Task<Consented<Response>> ConfirmEffect(Common common, Call call, Request request,
+                                              admin::v1::Effect effect, Question question,
                                               std::function<void(const Response&)> show = {}) {
   // A cluster that keeps changing under a script's --yes ends the command in the end.
   constexpr int kAttemptsMax = 5;
   for (int attempts = 1;; ++attempts) {
+    const bool is_last = attempts == kAttemptsMax;
     request.set_validate_only(false);
-    request.set_consent_token(token);
-    if constexpr (requires { request.request_id(); }) {
-      request.set_request_id(cluster.host.random.NextUuid().ToBytes());
-    }
-    auto response = co_await Ask<Response>(cluster, method, request);
-    if (response || !NeedsNewConsent(response.error()) || attempts == kAttemptsMax) {
+    request.set_consent_token(!is_last || NeedsToken(common, effect) ? effect.consent_token() : "");
+    auto response = co_await call(request);
+    if (response || !NeedsNewConsent(response.error()) || is_last) {
       co_return Consented<Response>{.response = std::move(response)};
     }
     Complain(kChangedSincePreview);
     request.set_validate_only(true);
-    auto preview = co_await Ask<Response>(cluster, method, request);
+    auto preview = co_await call(request);
     if (!preview) co_return Consented<Response>{.response = std::move(preview)};
     if (show) show(*preview);
-    const int code = AskForConsent(common, {&preview->effect(), 1}, question);
+    effect = preview->effect();
+    const int code = AskForConsent(common, {&effect, 1}, question);
     if (code != kOk) co_return Consented<Response>{.declined = code};
-    token = preview->effect().consent_token();
   }
 }
 
 // `show` prints what else the preview has, before the question. It is not called with --dry-run.
-template <class Response, class Request>
-host::Task<Consented<Response>> AskWithConsent(Cluster& cluster, Common common, std::string method,
-                                               Request request, Question question,
-                                               std::function<void(const Response&)> show = {}) {
+template <class Response, class Request, class Call>
+host::Task<Consented<Response>> CallWithConsent(Common common, Call call, Request request,
+                                                Question question,
+                                                std::function<void(const Response&)> show = {}) {
   request.set_validate_only(true);
-  auto preview = co_await Ask<Response>(cluster, method, request);
+  auto preview = co_await call(request);
   if (!preview) co_return Consented<Response>{.response = std::move(preview)};
   if (show && !common.dry_run) show(*preview);
   const int code = AskForConsent(common, {&preview->effect(), 1}, question);
   if (code != kOk) co_return Consented<Response>{.declined = code};
   if (common.dry_run) co_return Consented<Response>{.response = std::move(preview)};
-  co_return co_await ConfirmEffect<Response>(cluster, common, method, request,
-                                             preview->effect().consent_token(), question, show);
+  co_return co_await ConfirmEffect<Response>(common, call, request, preview->effect(), question,
+                                             show);
+}
+
+template <class Response, class Request>
+host::Task<Consented<Response>> AskWithConsent(Cluster& cluster, Common common, std::string method,
+                                               Request request, Question question,
+                                               std::function<void(const Response&)> show = {}) {
+  return CallWithConsent<Response>(std::move(common),
+                                   CallerOf<Response>(cluster, std::move(method)),
+                                   std::move(request), std::move(question), std::move(show));
 }
 
 }  // namespace weir::cli

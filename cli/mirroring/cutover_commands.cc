@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/mirroring/commands.h"
 #include "cli/mirroring/mirror_call.h"
@@ -204,14 +205,19 @@ int PrintCancelled(const Common& common, const MirrorTopics& topics) {
 host::Task<int> Promote(Cluster& cluster, Common common, CutoverOptions options) {
   const auto wait = WaitOf(common, options);
   if (!wait) co_return Complain("--wait: " + wait.error().message, kUsage);
-  if (!options.cancel) {
+  auto request = options.ForTopics<admin::PromoteMirrorRequest>();
+  request.set_cancel(options.cancel);
+  if (!options.cancel && !common.yes && !common.dry_run) {
+    // Nobody is asked about a promotion that the cluster would refuse.
+    request.set_validate_only(true);
+    const auto possible =
+        co_await Ask<admin::PromoteMirrorResponse>(cluster, "Mirrors/PromoteMirror", request);
+    if (!possible) co_return ComplainOfMirror(possible.error());
     const std::string which = options.topics.empty() ? "all topics" : "these topics";
     const int consent = ConfirmedIfAttended(
         common, "Stop copying " + which + " of " + options.name + ", and make them writable?");
     if (consent != kOk) co_return consent;
   }
-  auto request = options.ForTopics<admin::PromoteMirrorRequest>();
-  request.set_cancel(options.cancel);
   request.set_validate_only(common.dry_run);
   const auto begun = co_await AskToChange<admin::PromoteMirrorResponse>(
       cluster, "Mirrors/PromoteMirror", std::move(request));
@@ -226,60 +232,23 @@ host::Task<int> Promote(Cluster& cluster, Common common, CutoverOptions options)
                                    {options, begun->topics(), begun->metadata_index(), *wait});
 }
 
-// The lag is as of the last contact with the source, so only the time bounds the loss.
-std::string LossOf(const MirrorTopics& topics) {
-  int64_t lag = 0;
-  int64_t lag_ms = 0;
-  int64_t open = 0;
-  for (const admin::MirrorTopic& topic : topics) {
-    lag += topic.lag();
-    lag_ms = std::max(lag_ms, topic.lag_ms());
-    open += topic.open_transactions();
-  }
-  std::string loss =
-      "what the source received in the last " + std::to_string(lag_ms / 1000 + 1) + " s";
-  if (std::ranges::any_of(topics, &admin::MirrorTopic::never_caught_up)) {
-    loss = "records of any age, because the first copy is not known to be complete";
-    if (lag == 0) loss += ",";
-  }
-  if (lag > 0) loss += ", at least " + CountOf(lag, "offset") + ",";
-  loss += " may be lost";
-  return open == 0 ? loss : loss + ", and " + CountOf(open, "transaction") + " would be aborted";
-}
-
-int ConfirmFailover(const Common& common, const MirrorTopics& topics) {
-  if (topics.empty()) return kOk;
-  if (!common.for_programs()) Print(common, ProgressListing(topics));
-  std::cout.flush();
-  const std::string loss = LossOf(topics);
-  return Confirmed(common, loss,
-                   "Fail over " + CountOf(topics.size(), "topic") + "? Then " + loss + ".");
-}
-
 host::Task<int> FailOver(Cluster& cluster, Common common, CutoverOptions options) {
   const auto wait = WaitOf(common, options);
   if (!wait) co_return Complain("--wait: " + wait.error().message, kUsage);
-  auto request = options.ForTopics<admin::FailOverMirrorRequest>();
-  if (common.dry_run || !common.yes) {
-    request.set_validate_only(true);
-    const auto preview = co_await AskToChange<admin::FailOverMirrorResponse>(
-        cluster, "Mirrors/FailOverMirror", request);
-    if (!preview) co_return ComplainOfMirror(preview.error());
-    if (preview->has_account()) ShowLastAccount(preview->account());
-    if (common.dry_run) {
-      Print(common, ProgressListing(preview->topics()));
-      std::cout.flush();
-      if (!preview->topics().empty()) std::cerr << "weir: " << LossOf(preview->topics()) << '\n';
-      co_return kOk;
-    }
-    const int consent = ConfirmFailover(common, preview->topics());
-    if (consent != kOk) co_return consent;
-  }
-  request.set_validate_only(false);
-  const auto begun = co_await AskToChange<admin::FailOverMirrorResponse>(
-      cluster, "Mirrors/FailOverMirror", std::move(request));
+  const auto show = [&](const admin::FailOverMirrorResponse& preview) {
+    if (preview.has_account()) ShowLastAccount(preview.account());
+    const bool is_read = !common.yes && !common.for_programs() && !preview.topics().empty();
+    if (common.dry_run || is_read) Print(common, ProgressListing(preview.topics()));
+  };
+  const auto [declined, begun] = co_await AskWithConsent<admin::FailOverMirrorResponse>(
+      cluster, common, "Mirrors/FailOverMirror", options.ForTopics<admin::FailOverMirrorRequest>(),
+      {"Fail over " + options.name + "?", Asks::kIfAnyLoss}, show);
+  if (declined) co_return *declined;
   if (!begun) co_return ComplainOfMirror(begun.error());
-  if (common.yes && begun->has_account()) ShowLastAccount(begun->account());
+  if (common.dry_run) {
+    show(*begun);
+    co_return kOk;
+  }
   co_return co_await AwaitWritable(
       cluster, common,
       {options, begun->topics(), begun->metadata_index(), *wait, /*is_failover=*/true});
@@ -312,13 +281,11 @@ host::Task<int> FailBack(Cluster& cluster, Common common, CutoverOptions options
     PrintFailback(common, options.name, "POSSIBLE", *preview);
     std::cout.flush();
   }
-  if (common.dry_run) co_return kOk;
-  const std::string topics = CountOf(preview->topics_size(), "topic");
-  const std::string offsets = CountOf(preview->removed_offsets(), "offset");
-  const int consent =
-      Confirmed(common, topics + " would become read-only, and " + offsets + " would be removed",
-                "Make " + topics + " read-only, and remove " + offsets + "?");
-  if (consent != kOk) co_return consent;
+  const Question question{"Make " + CountOf(preview->topics_size(), "topic") + " read-only?",
+                          Asks::kAlways};
+  const int consent = AskForConsent(common, {&preview->effect(), 1}, question);
+  if (consent != kOk || common.dry_run) co_return consent;
+  request.set_consent_token(preview->effect().consent_token());
   request.set_validate_only(false);
   request.set_max_removed_offsets(preview->removed_offsets());
   const auto done = co_await AskWithSource<admin::FailBackMirrorResponse>(

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/mirroring/commands.h"
@@ -134,12 +135,16 @@ host::Task<int> UpdateMirror(Cluster& cluster, Common common, MirrorOptions opti
   }
   auto request =
       WithDefinition(MirrorRequest<admin::UpdateMirrorRequest>(options.name), *definition);
-  request.set_validate_only(common.dry_run);
   if (spec.source().schema_registry_url().empty() &&
       !definition->spec.source().schema_registry_url().empty())
     co_await WarnOfOwnSchemaIds(cluster);
-  const auto updated = co_await AskWithSource<admin::UpdateMirrorResponse>(
-      cluster, "Mirrors/UpdateMirror", std::move(request));
+  const auto call = [&cluster](admin::UpdateMirrorRequest each) {
+    return AskWithSource<admin::UpdateMirrorResponse>(cluster, "Mirrors/UpdateMirror",
+                                                      std::move(each));
+  };
+  const auto [declined, updated] = co_await CallWithConsent<admin::UpdateMirrorResponse>(
+      common, call, std::move(request), {"Change the mirror " + options.name + "?"});
+  if (declined) co_return *declined;
   const int code = PrintMirrorStatus(common, options.name, updated);
   if (!updated && updated.error().message.contains("stored secret")) {
     std::cerr << "Give it with --source-password-file, --source-key, "
@@ -177,11 +182,11 @@ host::Task<int> ResumeMirror(Cluster& cluster, Common common, MirrorOptions opti
 }
 
 host::Task<int> DeleteMirror(Cluster& cluster, Common common, MirrorOptions options) {
-  const int consent = ConfirmedIfAttended(
-      common, "Delete the mirror " + options.name + " and its secrets? Its topics stay.");
-  if (consent != kOk) co_return consent;
-  co_return co_await ChangeMirror<admin::DeleteMirrorResponse, admin::DeleteMirrorRequest>(
-      cluster, common, options.name, "Mirrors/DeleteMirror");
+  const auto [declined, deleted] = co_await AskWithConsent<admin::DeleteMirrorResponse>(
+      cluster, common, "Mirrors/DeleteMirror",
+      MirrorRequest<admin::DeleteMirrorRequest>(options.name),
+      {"Delete the mirror " + options.name + " and its secrets?", Asks::kIfAttended});
+  co_return declined ? *declined : PrintMirrorStatus(common, options.name, deleted);
 }
 
 constexpr char kCheckFooter[] =

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/queues/commands.h"
 #include "cli/queues/queue_call.h"
@@ -79,6 +80,7 @@ host::Task<int> CreateQueue(Cluster& cluster, Common common, NewQueue queue) {
   request.set_name("groups/" + queue.name);
   request.mutable_topics()->Assign(queue.topics.begin(), queue.topics.end());
   request.set_is_share_group(true);
+  request.set_create_only(true);
   request.set_timestamp_ms(-1);
   request.set_validate_only(true);
   auto sought = co_await Ask<admin::SeekGroupResponse>(cluster, "Groups/SeekGroup", request);
@@ -106,18 +108,13 @@ host::Task<int> CreateQueue(Cluster& cluster, Common common, NewQueue queue) {
 host::Task<int> DeleteQueue(Cluster& cluster, Common common, std::string name) {
   const auto queue = co_await FindQueue(cluster, name);
   if (!queue) co_return Complain(queue.error());
-  const int64_t depth = queue->backlog().depth();
-  const std::string loss = "the queue " + name + " with its settings, and forgets its " +
-                           (depth < 0 ? "" : std::to_string(depth) + " ") + "unfinished records";
-  int code = co_await CheckDryRun(cluster, common);
-  if (code == kOk)
-    code = Confirmed(common, "this deletes " + loss, "This deletes " + loss + ". Go on?");
-  if (code != kOk) co_return code;
+  if (const int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
   admin::DeleteGroupRequest request;
   request.set_name("groups/" + name);
-  request.set_validate_only(common.dry_run);
-  const auto deleted =
-      co_await Ask<admin::DeleteGroupResponse>(cluster, "Groups/DeleteGroup", request);
+  const auto [declined, deleted] = co_await AskWithConsent<admin::DeleteGroupResponse>(
+      cluster, common, "Groups/DeleteGroup", request,
+      {"Delete the queue " + name + " with its settings?", Asks::kAlways});
+  if (declined) co_return *declined;
   if (!deleted) co_return Complain(deleted.error());
   admin::UpdateConfigsRequest reset;
   reset.set_name("configs/groups/" + name);

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/queues/commands.h"
@@ -166,18 +167,13 @@ host::Task<int> DescribeQueue(Cluster& cluster, Common common, QueueOptions opti
 host::Task<int> PurgeQueue(Cluster& cluster, Common common, QueueOptions options) {
   auto request = RequestForQueue<admin::PurgeQueueRequest>(options.queue);
   request.mutable_topics()->Add(options.topics.begin(), options.topics.end());
-  request.set_validate_only(true);
-  auto purged = co_await AskQueues<admin::PurgeQueueResponse>(cluster, "PurgeQueue", request);
-  if (purged && !common.dry_run) {
-    int64_t total = 0;
-    for (const auto& each : purged->partitions()) total += each.purged_count();
-    const std::string records =
-        "all unfinished records of " + options.queue + " (now " + std::to_string(total) + ")";
-    const int code = Confirmed(common, "this discards " + records, "Discard " + records + "?");
-    if (code != kOk) co_return code;
-    request.set_validate_only(false);
-    purged = co_await AskQueues<admin::PurgeQueueResponse>(cluster, "PurgeQueue", request);
-  }
+  const auto call = [&cluster](admin::PurgeQueueRequest each) {
+    return AskQueues<admin::PurgeQueueResponse>(cluster, "PurgeQueue", std::move(each));
+  };
+  const auto [declined, purged] = co_await CallWithConsent<admin::PurgeQueueResponse>(
+      common, call, request,
+      {"Discard the unfinished records of " + options.queue + "?", Asks::kAlways});
+  if (declined) co_return *declined;
   if (!purged) co_return Complain(purged.error());
   Listing listing({"topic", "partition", "status", "purged"});
   for (const auto& each : purged->partitions()) {

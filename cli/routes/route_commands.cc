@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/routes/commands.h"
@@ -99,11 +100,12 @@ host::Task<int> SetRouteOwner(Cluster& cluster, Common common, RouteOptions opti
 }
 
 host::Task<int> DeleteRoute(Cluster& cluster, Common common, RouteOptions options) {
-  const int consent =
-      ConfirmedIfAttended(common, "Delete the route " + options.name + " and its position?");
-  if (consent != kOk) co_return consent;
-  co_return co_await Change<admin::DeleteRouteResponse>(
-      cluster, common, options, "Routes/DeleteRoute", options.Named<admin::DeleteRouteRequest>());
+  const auto [declined, deleted] = co_await AskWithConsent<admin::DeleteRouteResponse>(
+      cluster, common, "Routes/DeleteRoute", options.Named<admin::DeleteRouteRequest>(),
+      {"Delete the route " + options.name + " and its position?", Asks::kIfAttended});
+  if (declined) co_return *declined;
+  co_return deleted ? PrintStatus(common, options, StatusOf(common))
+                    : ComplainOfRoute(deleted.error());
 }
 
 host::Task<int> SkipRecords(Cluster& cluster, Common common, RouteOptions options) {
@@ -112,33 +114,24 @@ host::Task<int> SkipRecords(Cluster& cluster, Common common, RouteOptions option
   if (!route) co_return ComplainOfRoute(route.error());
   auto request = options.Named<admin::SkipRouteRecordsRequest>();
   Listing listing({"partition", "first_offset", "last_offset", "reason"});
-  int64_t count = 0;
   for (const admin::RoutePartition& each : route->partitions()) {
     if (!each.held() || options.partition.value_or(each.partition()) != each.partition()) continue;
     admin::SkipRouteRecordsRequest::Range& range = *request.add_ranges();
     range.set_partition(each.partition());
     range.set_start_offset(each.position());
     range.set_end_offset(each.position() + (options.to_end ? each.lag() : 1));
-    count += range.end_offset() - range.start_offset();
     listing.Add({each.partition(), each.position(), range.end_offset() - 1, each.stuck_reason()});
   }
-  if (count == 0) {
+  if (request.ranges().empty()) {
     co_return Complain("no record holds the route" +
                        std::string(options.partition ? " there" : "") +
                        "; see weir route describe " + options.name);
   }
   Print(common, listing);
-  const std::string records = (options.to_end ? "up to " : "") + std::to_string(count) +
-                              (count == 1 ? " record" : " records") + " of " +
-                              route->route().source();
-  const int consent =
-      Confirmed(common, "the route would never copy " + records, "Skip " + records + "?");
-  if (consent != kOk) co_return consent;
-  request.set_validate_only(common.dry_run);
-  const auto skipped = co_await AskToChange<admin::SkipRouteRecordsResponse>(
-      cluster, "Routes/SkipRouteRecords", std::move(request));
+  const auto [declined, skipped] = co_await AskWithConsent<admin::SkipRouteRecordsResponse>(
+      cluster, common, "Routes/SkipRouteRecords", request, {"Skip these records?", Asks::kAlways});
+  if (declined) co_return *declined;
   if (!skipped) co_return ComplainOfRoute(skipped.error());
-  std::cerr << (common.dry_run ? "Would skip " : "Skipping ") << records << ".\n";
   co_return kOk;
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/schemas/commands.h"
@@ -209,40 +210,25 @@ host::Task<int> DiffVersions(Cluster& cluster, Common common, SchemaOptions opti
   co_return kOk;
 }
 
-int ConfirmDeletion(const Common& common, const SchemaOptions& options,
-                    const admin::DeleteSchemasResponse& planned) {
-  const std::string what =
-      "the versions " + TextOf(ListOf(planned.versions())) + " of " + options.subject;
-  if (!options.permanent) return ConfirmedIfAttended(common, "Soft-delete " + what + "?");
-  if (planned.destroyed_ids().empty()) {
-    std::cerr << "This destroys no id, because other versions have the same schemas.\n";
-  } else {
-    std::cerr << "This destroys the ids " << TextOf(ListOf(planned.destroyed_ids()))
-              << ". Records that carry one of them can no longer be decoded. If an import or a "
-                 "mirror brings the same id, they are misread.\n";
-  }
-  return Confirmed(common, "this cannot be undone", "Delete " + what + " permanently?");
-}
-
 host::Task<int> DeleteSchemas(Cluster& cluster, Common common, SchemaOptions options) {
   admin::DeleteSchemasRequest request;
   request.set_subject(options.subject);
   request.set_version(options.version);
   request.set_permanent(options.permanent);
-  request.set_validate_only(true);
-  auto deleted =
-      co_await Ask<admin::DeleteSchemasResponse>(cluster, "Schemas/DeleteSchemas", request);
+  if (options.version == -1) {
+    // Another version would be the latest when the call is repeated.
+    request.set_validate_only(true);
+    const auto latest =
+        co_await Ask<admin::DeleteSchemasResponse>(cluster, "Schemas/DeleteSchemas", request);
+    if (!latest) co_return ComplainOfSchema(latest.error());
+    request.set_version(latest->versions(0));
+  }
+  const auto [declined, deleted] = co_await AskWithConsent<admin::DeleteSchemasResponse>(
+      cluster, common, "Schemas/DeleteSchemas", request,
+      options.permanent ? Question{"Delete these versions permanently?", Asks::kAlways}
+                        : Question{"Soft-delete these versions?", Asks::kIfAttended});
+  if (declined) co_return *declined;
   if (!deleted) co_return ComplainOfSchema(deleted.error());
-  if (const int consent = ConfirmDeletion(common, options, *deleted); consent != kOk) {
-    co_return consent;
-  }
-  if (!common.dry_run) {
-    // Another version may be the latest by now, or when the call is repeated.
-    if (options.version != 0) request.set_version(deleted->versions(0));
-    request.set_validate_only(false);
-    deleted = co_await Ask<admin::DeleteSchemasResponse>(cluster, "Schemas/DeleteSchemas", request);
-    if (!deleted) co_return ComplainOfSchema(deleted.error());
-  }
   Listing listing({"subject", "versions", "destroyed_ids", "status"});
   if (!options.permanent) listing.OnlyIfWide({"destroyed_ids"});
   listing.Add({options.subject, ListOf(deleted->versions()), ListOf(deleted->destroyed_ids()),

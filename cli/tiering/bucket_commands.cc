@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/tiering/commands.h"
 #include "cli/tiering/tiering_output.h"
@@ -188,35 +189,24 @@ host::Task<client::Outcome<admin::v1::DiscardLostRecordsResponse>> AskToDiscard(
   });
 }
 
-int ConfirmDiscard(const Common& common, const std::string& topic,
-                   const admin::v1::DiscardLostRecordsResponse& lost) {
-  const std::string records = std::to_string(lost.record_count()) + " records of " + topic;
-  std::cerr << "weir: this gives up at most " << records << ", which no available replica has\n";
-  if (!lost.unavailable_nodes().empty()) {
-    std::cerr << "weir: these nodes could not be asked, and may have them: "
-              << TextOf(ListOf(lost.unavailable_nodes())) << '\n';
-  }
-  return Confirmed(common, "discarding loses " + records, "Give up " + records + "?");
-}
-
 host::Task<int> DiscardLost(Cluster& cluster, Common common, std::string topic) {
   admin::v1::DiscardLostRecordsRequest request;
   request.set_name("topics/" + topic);
-  request.set_validate_only(true);
-  auto lost = co_await AskToDiscard(cluster, request);
+  admin::v1::DiscardLostRecordsResponse announced;
+  // A node of the previous release needs the ranges.
+  const auto call = [&](admin::v1::DiscardLostRecordsRequest each) {
+    if (!each.validate_only()) *each.mutable_ranges() = announced.ranges();
+    each.set_validate_only(each.ranges().empty());
+    return AskToDiscard(cluster, std::move(each));
+  };
+  const auto [declined, lost] = co_await CallWithConsent<admin::v1::DiscardLostRecordsResponse>(
+      common, call, request, {"Give up these records of " + topic + "?", Asks::kIfAnyLoss},
+      [&](const auto& preview) { announced = preview; });
+  if (declined) co_return *declined;
   if (!lost) co_return co_await ComplainOfTopic(cluster, topic, lost.error());
-  if (lost->ranges().empty()) {
+  if (lost->ranges().empty() && announced.ranges().empty()) {
     std::cerr << "weir: no record of " << topic
               << " is known to be lost; run weir bucket scrub to check its objects\n";
-  } else if (const int code = ConfirmDiscard(common, topic, *lost); code != kOk) {
-    co_return code;
-  }
-  const int64_t announced = lost->record_count();
-  if (announced > 0 && !common.dry_run) {
-    request.set_validate_only(false);
-    *request.mutable_ranges() = lost->ranges();
-    lost = co_await AskToDiscard(cluster, request);
-    if (!lost) co_return co_await ComplainOfTopic(cluster, topic, lost.error());
   }
   Listing listing({"topic", "partition", "status", "start_offset", "end_offset", "records"});
   for (const admin::v1::LostRecords& range : lost->ranges()) {
@@ -224,7 +214,7 @@ host::Task<int> DiscardLost(Cluster& cluster, Common common, std::string topic) 
                  range.end_offset(), range.end_offset() - range.start_offset()});
   }
   Print(common, listing);
-  if (lost->record_count() == announced) co_return kOk;
+  if (common.dry_run || lost->record_count() == announced.record_count()) co_return kOk;
   co_return Complain("some were repaired meanwhile, or could not be given up: run it again");
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/tiering/commands.h"
 #include "cli/words/moment.h"
@@ -19,10 +20,9 @@ using LostHistory = admin::v1::DiscardBackupsResponse;
 // The node reads the manifests of all partitions.
 constexpr Duration kDiscardCallTimeout = std::chrono::minutes(30);
 
-host::Task<client::Outcome<LostHistory>> CallDiscard(Cluster& cluster, bool validate_only) {
+host::Task<client::Outcome<LostHistory>> CallDiscard(Cluster& cluster,
+                                                     admin::v1::DiscardBackupsRequest request) {
   client::Admin patient(cluster.host, cluster.routing, {kDiscardCallTimeout, kDiscardCallTimeout});
-  admin::v1::DiscardBackupsRequest request;
-  request.set_validate_only(validate_only);
   co_return co_await host::Await<client::Outcome<LostHistory>>([&](auto done) {
     patient.Call<LostHistory>("Restores/DiscardBackups", request, std::move(done));
   });
@@ -36,38 +36,29 @@ Json LostHistoryAsJson(const LostHistory& lost, const std::string& status) {
   return {{"status", status}, {"backups", ListOf(lost.keys())}, {"topics", std::move(topics)}};
 }
 
-// Returns what discarding them destroys.
-std::string PreviewDiscard(const Common& common, const LostHistory& lost) {
+void ShowTopics(const Common& common, const LostHistory& lost) {
+  if (common.for_programs() || lost.topics().empty()) return;
   Listing listing({"topic", "records"});
-  int64_t sum = 0;
   for (const LostHistory::Topic& topic : lost.topics()) {
     listing.Add({topic.topic(), topic.record_count()});
-    sum += topic.record_count();
   }
-  const std::string loss = "up to " + std::to_string(sum) +
-                           " records that only the backups until " +
-                           FormatMoment({lost.backed_up_at_ms()}) + " reference";
-  if (common.for_programs()) return loss;
-  std::cout << "Discarding deletes " << loss << ".\n";
-  if (sum > 0) Print(common, listing);
-  return loss;
+  std::cout << "Only the backups until " << FormatMoment({lost.backed_up_at_ms()})
+            << " reference these records.\n";
+  Print(common, listing);
 }
 
 host::Task<int> DiscardBackups(Cluster& cluster, Common common) {
-  const auto preview = co_await CallDiscard(cluster, true);
-  if (!preview) co_return Complain(preview.error());
-  const bool has_any = !preview->keys().empty();
-  if (has_any) {
-    const std::string loss = PreviewDiscard(common, *preview);
-    if (!common.dry_run) {
-      const int answer = Confirmed(common, "this deletes " + loss, "Delete " + loss + "?");
-      if (answer != kOk) co_return answer;
-      const auto discarded = co_await CallDiscard(cluster, false);
-      if (!discarded) co_return Complain(discarded.error());
-    }
-  }
+  const auto call = [&cluster](auto request) { return CallDiscard(cluster, std::move(request)); };
+  const auto [declined, lost] = co_await CallWithConsent<LostHistory>(
+      common, call, admin::v1::DiscardBackupsRequest(),
+      {"Discard these backups?", Asks::kIfAnyLoss},
+      [&](const LostHistory& preview) { ShowTopics(common, preview); });
+  if (declined) co_return *declined;
+  if (!lost) co_return Complain(lost.error());
+  if (common.dry_run) ShowTopics(common, *lost);
+  const bool has_any = !lost->keys().empty();
   if (common.for_programs()) {
-    PrintObject(common, LostHistoryAsJson(*preview, StatusOf(common)));
+    PrintObject(common, LostHistoryAsJson(*lost, StatusOf(common)));
   } else if (!has_any) {
     std::cout << "All backups belong to this cluster's history, so there is nothing to discard.\n";
   } else if (!common.dry_run) {

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
-#include "cli/output/terminal.h"
 #include "cli/topics/commands.h"
 #include "cli/words/moment.h"
 #include "proto/admin/coordinators.pb.h"
@@ -137,11 +137,10 @@ host::Task<int> Seek(Cluster& cluster, Common common, GroupOptions options) {
   }
   request.mutable_topics()->Add(options.topics.begin(), options.topics.end());
   request.mutable_partitions()->Add(options.partitions.begin(), options.partitions.end());
-  request.set_validate_only(common.dry_run);
-  if (int code = ConfirmedIfAttended(common, "Replace the offsets of " + options.group + "?");
-      code != kOk)
-    co_return code;
-  const auto moved = co_await Ask<admin::SeekGroupResponse>(cluster, "Groups/SeekGroup", request);
+  const auto [declined, moved] = co_await AskWithConsent<admin::SeekGroupResponse>(
+      cluster, common, "Groups/SeekGroup", request,
+      {"Replace the offsets of " + options.group + "?", Asks::kIfAttended});
+  if (declined) co_return *declined;
   if (!moved && moved.error().reason == "OFFSET_OUT_OF_RANGE" && request.offset() >= 1'000'000'000)
     co_return Complain(moved.error().message + "; for milliseconds since 1970, write --to-time " +
                        options.to);
@@ -156,14 +155,11 @@ host::Task<int> Seek(Cluster& cluster, Common common, GroupOptions options) {
 }
 
 host::Task<int> Delete(Cluster& cluster, Common common, GroupOptions options) {
-  int code = co_await CheckDryRun(cluster, common);
-  if (code == kOk)
-    code = ConfirmedIfAttended(common, "Delete " + options.group + " with its offsets?");
-  if (code != kOk) co_return code;
-  auto request = options.Named<admin::DeleteGroupRequest>();
-  request.set_validate_only(common.dry_run);
-  const auto deleted =
-      co_await Ask<admin::DeleteGroupResponse>(cluster, "Groups/DeleteGroup", request);
+  if (const int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
+  const auto [declined, deleted] = co_await AskWithConsent<admin::DeleteGroupResponse>(
+      cluster, common, "Groups/DeleteGroup", options.Named<admin::DeleteGroupRequest>(),
+      {"Delete " + options.group + " with its offsets?", Asks::kIfAttended});
+  if (declined) co_return *declined;
   if (!deleted) co_return ComplainOf(options, deleted.error());
   Listing listing({"group", "status"});
   listing.Add({options.group, StatusOf(common)});
@@ -171,31 +167,14 @@ host::Task<int> Delete(Cluster& cluster, Common common, GroupOptions options) {
   co_return kOk;
 }
 
-host::Task<client::Outcome<admin::DeleteGroupOffsetsResponse>> AskToDeleteOffsets(
-    Cluster& cluster, GroupOptions options, bool validate_only) {
+host::Task<int> DeleteOffsets(Cluster& cluster, Common common, GroupOptions options) {
   auto request = options.Named<admin::DeleteGroupOffsetsRequest>();
   request.set_topic(options.topic);
   request.mutable_partitions()->Add(options.partitions.begin(), options.partitions.end());
-  request.set_validate_only(validate_only);
-  co_return co_await Ask<admin::DeleteGroupOffsetsResponse>(cluster, "Groups/DeleteGroupOffsets",
-                                                            request);
-}
-
-host::Task<int> ConfirmOffsetDeletion(Cluster& cluster, Common common, GroupOptions options) {
-  if (common.yes || common.dry_run || !IsAttended()) co_return kOk;
-  const auto preview = co_await AskToDeleteOffsets(cluster, options, /*validate_only=*/true);
-  if (!preview) co_return ComplainOf(options, preview.error());
-  const int count = preview->partitions_size();
-  std::cerr << "This deletes the committed offsets of " << options.group << " in " << count
-            << (count == 1 ? " partition of " : " partitions of ") << options.topic
-            << ".\nA consumer that reads them later starts where its auto.offset.reset says.\n";
-  co_return ConfirmedIfAttended(common, "Delete these offsets?");
-}
-
-host::Task<int> DeleteOffsets(Cluster& cluster, Common common, GroupOptions options) {
-  const int code = co_await ConfirmOffsetDeletion(cluster, common, options);
-  if (code != kOk) co_return code;
-  const auto deleted = co_await AskToDeleteOffsets(cluster, options, common.dry_run);
+  const auto [declined, deleted] = co_await AskWithConsent<admin::DeleteGroupOffsetsResponse>(
+      cluster, common, "Groups/DeleteGroupOffsets", request,
+      {"Delete these offsets?", Asks::kIfAttended});
+  if (declined) co_return *declined;
   if (!deleted) co_return ComplainOf(options, deleted.error());
   if (deleted->partitions().empty()) {
     std::cerr << "weir: " << options.group << " has no committed offsets in these partitions of "

@@ -262,8 +262,8 @@ host::Task<int> Delete(Cluster& cluster, Common common, std::vector<std::string>
   for (size_t i = 0; i < topics.size(); ++i) {
     if (answers[i] && !common.dry_run) {
       const auto [declined, deleted] = co_await ConfirmEffect<Response>(
-          cluster, common, "Topics/DeleteTopic", requests[i], answers[i]->effect().consent_token(),
-          {"Delete " + topics[i] + "?", Asks::kAlways});
+          common, CallerOf<Response>(cluster, "Topics/DeleteTopic"), requests[i],
+          answers[i]->effect(), {"Delete " + topics[i] + "?", Asks::kAlways});
       if (declined) co_return *declined;
       answers[i] = deleted;
     }

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/placement/partition_words.h"
@@ -79,14 +80,13 @@ Listing HangingListing(
 host::Task<int> AbortHanging(Cluster& cluster, Common common, std::string partition) {
   const auto parsed = ParsePartition(partition);
   if (!parsed) co_return Complain(parsed.error().message, kUsage);
-  const int code = ConfirmedIfAttended(
-      common, "Abort the hanging transactions of " + partition + ", and discard their records?");
-  if (code != kOk) co_return code;
   admin::AbortHangingTransactionsRequest request;
   request.set_partition(parsed->name());
-  request.set_validate_only(common.dry_run);
-  const auto aborted = co_await Ask<admin::AbortHangingTransactionsResponse>(
-      cluster, "Transactions/AbortHangingTransactions", request);
+  const auto [declined, aborted] = co_await AskWithConsent<admin::AbortHangingTransactionsResponse>(
+      cluster, common, "Transactions/AbortHangingTransactions", request,
+      {"Abort the hanging transactions of " + partition + ", and discard their records?",
+       Asks::kIfAttended});
+  if (declined) co_return *declined;
   if (!aborted) co_return Complain(aborted.error());
   if (aborted->hanging().empty()) {
     co_return Complain("no transaction hangs in " + partition +
@@ -98,13 +98,11 @@ host::Task<int> AbortHanging(Cluster& cluster, Common common, std::string partit
 
 host::Task<int> Abort(Cluster& cluster, Common common, std::string id) {
   if (id.empty()) co_return Complain("name a transactional ID, or a --partition", kUsage);
-  int code = co_await CheckDryRun(cluster, common);
-  if (code == kOk) code = ConfirmedIfAttended(common, "Abort " + id + ", and discard its records?");
-  if (code != kOk) co_return code;
-  auto request = Named<admin::AbortTransactionRequest>(id);
-  request.set_validate_only(common.dry_run);
-  const auto aborted = co_await Ask<admin::AbortTransactionResponse>(
-      cluster, "Transactions/AbortTransaction", request);
+  if (const int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
+  const auto [declined, aborted] = co_await AskWithConsent<admin::AbortTransactionResponse>(
+      cluster, common, "Transactions/AbortTransaction", Named<admin::AbortTransactionRequest>(id),
+      {"Abort " + id + ", and discard its records?", Asks::kIfAttended});
+  if (declined) co_return *declined;
   if (!aborted) co_return ComplainOf(id, aborted.error());
   Json hanging = Json::array();
   for (const auto& each : aborted->hanging()) hanging.push_back(ShortName(each.partition()));

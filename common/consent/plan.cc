@@ -68,6 +68,10 @@ void Plan::Bind(std::string_view subject, std::string_view value) {
   Bind(subject, static_cast<int64_t>(HashOf(value)));
 }
 
+void Plan::BindAtMost(std::string_view subject, int64_t value) {
+  Bind(subject, std::max(value, Pin(subject, value)));
+}
+
 int64_t Plan::Pin(std::string_view subject, int64_t now) {
   const uint64_t key = HashOf(subject);
   return facts_[key] = shown_ && shown_->contains(key) ? shown_->at(key) : now;

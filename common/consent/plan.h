@@ -68,6 +68,8 @@ class Plan {
   // The confirmation is refused unless the preview has bound `subject` to the same value.
   void Bind(std::string_view subject, int64_t value);
   void Bind(std::string_view subject, std::string_view value);
+  // The confirmation is refused if `value` is above the preview's.
+  void BindAtMost(std::string_view subject, int64_t value);
   // For a target that moves, such as the end of a busy partition. It returns and binds what the
   // preview had, or `now` if there was none.
   int64_t Pin(std::string_view subject, int64_t now);

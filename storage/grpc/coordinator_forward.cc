@@ -10,6 +10,7 @@
 #include "common/access/grpc/rules/requirement.h"
 #include "common/api/selection.h"
 #include "common/edge/serve.h"
+#include "storage/coordinator/redrive_group.h"
 #include "storage/grpc/coordinated.h"
 #include "storage/grpc/hanging_transaction_service.h"
 #include "storage/grpc/topic_acls.h"
@@ -97,6 +98,8 @@ host::Task<Answer<Response>> List(Listing<Request, Response> listing, host::Call
       kOf.resource_type == security::ResourceType::kGroup &&
       listing.access->TryAuthorize(caller, method, kDescribe, security::Resource::Cluster());
   const Shows shows = [&](const std::string& name) {
+    if (&kOf == &kGroups && kOf.IdIn(name).starts_with(coordinator::kRedriveGroupPrefix))
+      return false;
     return shows_all ||
            access::MayDescribe(*listing.access, caller, {kOf.resource_type, kOf.IdIn(name)});
   };
@@ -155,7 +158,8 @@ host::Methods CoordinatorForwardMethods(Peers* peers, coordinator::InternalTopic
                                         access::AccessControl* access) {
   host::Methods methods = {
       edge::Serve(admin::v1::Coordinators::kListCoordinators, peers, ListCoordinators),
-      edge::Serve(admin::v1::Transactions::kAbortHangingTransactions, peers, RouteAbortHanging),
+      edge::Serve(admin::v1::Transactions::kAbortHangingTransactions, peers,
+                  AbortHangingWithConsent),
       ServeList<kGroups>(v1::Groups::kListGroups, peers, access),
       ServeList<kTransactions>(v1::Transactions::kListTransactions, peers, access)};
   for (const char* verb : {"GetGroup", "DeleteGroup", "DeleteGroupOffsets"}) {

@@ -2,15 +2,18 @@
 // weir.admin.v1.Groups, for the groups that this node coordinates.
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "common/edge/serve.h"
 #include "storage/coordinator/group/consumer_protocol.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/grpc/coordinated.h"
+#include "storage/grpc/group_effects.h"
 #include "storage/metrics/lag.h"
 
 namespace weir::grpc_edge {
@@ -25,6 +28,10 @@ using Ranges = std::map<TopicPartition, metrics::LogRange>;
 constexpr int64_t kUnknown = -1;
 constexpr int64_t kEnd = -1;
 
+std::string PlaceOf(const TopicPartition& partition) {
+  return Concat(partition.topic, '/', partition.index);
+}
+
 // For those partitions among `wanted` whose leader tells. In place of the high watermark stands the
 // offset of `timestamp_ms`.
 host::Task<Ranges> FindRanges(Coordination with, OffsetsOf wanted, int64_t timestamp_ms) {
@@ -38,16 +45,6 @@ host::Task<Ranges> FindRanges(Coordination with, OffsetsOf wanted, int64_t times
   Ranges ranges;
   for (const auto& [id, range] : found) ranges.emplace(names.at(id), range);
   co_return ranges;
-}
-
-// For the partitions among `wanted`; kUnknown where no leader tells.
-host::Task<OffsetsOf> FindOffsets(Coordination with, OffsetsOf wanted, int64_t timestamp_ms) {
-  const Ranges ranges = co_await FindRanges(with, wanted, timestamp_ms);
-  for (auto& [name, offset] : wanted) {
-    const auto range = ranges.find(name);
-    offset = range == ranges.end() ? kUnknown : range->second.high_watermark.value();
-  }
-  co_return wanted;
 }
 
 // Where a group stands in each partition.
@@ -67,6 +64,19 @@ struct GroupPositions {
     // A queue chooses its start offset when it first reads the partition.
     if (is_share_group && range.log_start < range.high_watermark) return kUnknown;
     return metrics::LagOf(offset, range);
+  }
+
+  // Nothing: the group has not begun to read there. A group has begun all
+  // partitions of a topic in which it has an offset.
+  std::optional<coordinator::share::Progress> ProgressIn(const TopicPartition& partition) const {
+    if (const auto shared = progress.find(partition); shared != progress.end())
+      return shared->second;
+    const auto first = committed.lower_bound({partition.topic, 0});
+    if (first == committed.end() || first->first.topic != partition.topic) {
+      return std::nullopt;
+    }
+    const Offset offset(committed.contains(partition) ? committed.at(partition) : 0);
+    return coordinator::share::Progress{.start_offset = offset, .frontier = offset};
   }
 };
 
@@ -206,42 +216,98 @@ Answer<OffsetsOf> Chosen(const metadata::Image& image, const v1::SeekGroupReques
   return chosen;
 }
 
-host::Task<Answer<OffsetsOf>> Destinations(Coordination with, v1::SeekGroupRequest request,
-                                           OffsetsOf starts) {
-  OffsetsOf found =
-      co_await FindOffsets(with, starts, request.has_offset() ? kEnd : request.timestamp_ms());
-  for (auto& [partition, offset] : found) {
-    const std::string name = partition.topic + "/" + std::to_string(partition.index);
-    const int64_t start = starts.at(partition);
-    if (offset == kUnknown || start == kUnknown) {
+// Each range ends where the group is to stand.
+host::Task<Answer<Ranges>> Destinations(Coordination with, v1::SeekGroupRequest request,
+                                        OffsetsOf chosen) {
+  const Ranges starts = co_await FindRanges(with, chosen, log::kEarliest.ms);
+  Ranges found =
+      co_await FindRanges(with, chosen, request.has_offset() ? kEnd : request.timestamp_ms());
+  for (const auto& [partition, committed] : chosen) {
+    const std::string name = PlaceOf(partition);
+    if (!starts.contains(partition) || !found.contains(partition)) {
       co_return Refuse(ErrorCode::kLeaderNotAvailable, "the leader of " + name + " is unavailable");
     }
-    if (!request.has_offset()) continue;
-    if (request.offset() < start || request.offset() > offset) {
+    metrics::LogRange& range = found.at(partition);
+    range.log_start = starts.at(partition).high_watermark;
+    const Offset offset(request.offset());
+    if (!request.has_offset() || offset == range.high_watermark) continue;
+    if (offset < range.log_start || offset > range.high_watermark) {
       co_return Refuse(ErrorCode::kOffsetOutOfRange,
-                       "the offset for " + name + " must be in the range " + std::to_string(start) +
-                           " to " + std::to_string(offset));
+                       Concat("the offset for ", name, " must be in the range ",
+                              range.log_start.value(), " to ", range.high_watermark.value()));
     }
-    offset = request.offset();
+    range = {range.log_start, offset};
   }
   co_return found;
 }
 
+void BindTopic(const metadata::Image& image, const std::string& topic, consent::Plan& plan) {
+  const TopicId* id = image.topic_ids.Find(topic);
+  plan.Bind("topic " + topic, id == nullptr ? "" : id->ToBytes());
+}
+
+// The group goes where the preview said, and not to the end of what was written since. If retention
+// has passed that offset, the log start keeps it from being out of range.
+void PinDestinations(const metadata::Image& image, Ranges& destinations, consent::Plan& plan) {
+  for (auto& [partition, range] : destinations) {
+    BindTopic(image, partition.topic, plan);
+    const std::string name = PlaceOf(partition);
+    const Offset shown(plan.Pin("offset " + name, range.high_watermark.value()));
+    range.high_watermark = std::min(range.high_watermark, std::max(shown, range.log_start));
+    range.trailing_markers =
+        static_cast<int32_t>(plan.Pin("markers " + name, range.trailing_markers));
+  }
+}
+
+std::map<std::string, SeekCost> CostsByTopic(const GroupPositions& positions,
+                                             const Ranges& destinations) {
+  std::map<std::string, SeekCost> costs;
+  for (const auto& [partition, range] : destinations) {
+    SeekCost& sum = costs[partition.topic];
+    const auto progress = positions.ProgressIn(partition);
+    const SeekCost cost = progress ? CostOfSeek(*progress, range) : SeekCost();
+    sum.skipped += cost.skipped;
+    sum.repeated += cost.repeated;
+  }
+  return costs;
+}
+
 host::Task<Answer<group::Verdicts>> StorePositions(Coordination with, std::string id,
-                                                   bool is_share_group, OffsetsOf offsets,
+                                                   bool is_share_group, Ranges destinations,
                                                    bool validate_only) {
   if (is_share_group) {
     coordinator::share::AlterOffsets alter;
     alter.validate_only = validate_only;
-    for (const auto& [partition, offset] : offsets) alter.offsets.emplace_back(partition, offset);
+    for (const auto& [partition, range] : destinations) {
+      alter.offsets.emplace_back(partition, range.high_watermark);
+    }
     co_return co_await Ask(with, id, std::move(alter));
   }
   group::Commit commit;
   commit.validate_only = validate_only;
-  for (const auto& [partition, offset] : offsets) {
-    commit.offsets.push_back({partition, {Offset(offset)}});
+  for (const auto& [partition, range] : destinations) {
+    commit.offsets.push_back({partition, {range.high_watermark}});
   }
   co_return co_await Ask(with, id, std::move(commit));
+}
+
+Answer<void> CheckExisting(const v1::SeekGroupRequest& request, group::GroupType type) {
+  const bool is_queue = type == group::GroupType::kShare;
+  if (request.is_share_group() && !is_queue) {
+    return Refuse(
+        request.create_only() ? ErrorCode::kDuplicateResource : ErrorCode::kInvalidRequest,
+        "a consumer group has this id; choose another one for the queue");
+  }
+  if (!request.create_only()) return {};
+  return Refuse(ErrorCode::kDuplicateResource,
+                Concat(is_queue ? "a queue" : "a consumer group",
+                       " with this id exists already; choose another id, or reset its offsets"));
+}
+
+// The node that forwards a request without topics may name them, so they are bound one by one.
+Answer<consent::Plan> PlanForSeek(v1::SeekGroupRequest request) {
+  request.clear_topics();
+  return consent::Plan::For(request, consent::Destroys::kByName);
 }
 
 host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupRequest request) {
@@ -256,26 +322,30 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
   if (!described && described.error().code != ErrorCode::kGroupIdNotFound) {
     co_return std::unexpected(described.error());
   }
-  if (described && request.is_share_group() && described->type != group::GroupType::kShare)
-    co_return Refuse(ErrorCode::kInvalidRequest,
-                     "a consumer group has this id; choose another one for the queue");
+  if (described) CO_RETURN_IF_ERROR(CheckExisting(request, described->type));
+  auto plan = PlanForSeek(request);
+  if (!plan) co_return std::unexpected(plan.error());
   // This also refuses a new group while the cluster is being restored.
   const auto positions =
       co_await FetchPositions(with, id, described ? described->type : group::GroupType::kClassic);
   if (!positions) co_return std::unexpected(positions.error());
   const auto before = Chosen(with.desk->image(), request, positions->committed);
   if (!before) co_return std::unexpected(before.error());
-  const OffsetsOf starts = co_await FindOffsets(with, *before, log::kEarliest.ms);
-  const auto after = co_await Destinations(with, request, starts);
+  auto after = co_await Destinations(with, request, *before);
   if (!after) co_return std::unexpected(after.error());
+  PinDestinations(with.desk->image(), *after, *plan);
+  AddSeek({AsText(id), positions->is_share_group}, CostsByTopic(*positions, *after), *plan);
+  const auto effect = plan->Settle();
+  if (!effect) co_return std::unexpected(effect.error());
   v1::SeekGroupResponse response;
-  for (const auto& [partition, offset] : *after) {
+  *response.mutable_effect() = *effect;
+  for (const auto& [partition, range] : *after) {
     v1::SeekGroupResponse::Move* move = response.add_moves();
     move->set_topic(partition.topic);
     move->set_partition(partition.index);
     move->set_before(before->at(partition));
-    move->set_after(offset);
-    move->set_log_start(starts.at(partition));
+    move->set_after(range.high_watermark.value());
+    move->set_log_start(range.log_start.value());
   }
   if (!described && request.is_share_group() && request.validate_only()) co_return response;
   const auto moved =
@@ -286,18 +356,43 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
   co_return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
 }
 
+// Nothing if a leader does not tell.
+host::Task<std::optional<int64_t>> DepthOfQueue(Coordination with, GroupPositions positions) {
+  const Ranges ranges = co_await FindRanges(with, positions.committed, kEnd);
+  if (ranges.size() < positions.committed.size()) co_return std::nullopt;
+  int64_t depth = 0;
+  for (const auto& [partition, range] : ranges) depth += positions.Lag(partition, range);
+  co_return depth;
+}
+
 host::Task<Answer<v1::DeleteGroupResponse>> Delete(Coordination with,
                                                    v1::DeleteGroupRequest request) {
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) co_return std::unexpected(plan.error());
   const std::string id = kGroups.IdIn(request.name());
-  if (request.validate_only()) {
-    const auto described = co_await Ask(with, id, group::Describe{});
-    if (!described) co_return std::unexpected(described.error());
-    if (described->members.empty()) co_return v1::DeleteGroupResponse();
+  const auto described = co_await Ask(with, id, group::Describe{});
+  if (!described) co_return std::unexpected(described.error());
+  if (!described->members.empty()) {
     co_return Refuse(ErrorCode::kNonEmptyGroup, "the group has members: stop them first");
   }
+  const auto positions = co_await FetchPositions(with, id, described->type);
+  if (!positions) co_return std::unexpected(positions.error());
+  std::optional<int64_t> depth;
+  if (positions->is_share_group) depth = co_await DepthOfQueue(with, *positions);
+  for (const auto& [partition, offset] : positions->committed) {
+    BindTopic(with.desk->image(), partition.topic, *plan);
+  }
+  plan->BindAtMost("partitions", std::ssize(positions->committed));
+  AddGroupDeletion({AsText(id), positions->is_share_group}, std::ssize(positions->committed), depth,
+                   *plan);
+  const auto effect = plan->Settle();
+  if (!effect) co_return std::unexpected(effect.error());
+  v1::DeleteGroupResponse response;
+  *response.mutable_effect() = *effect;
+  if (request.validate_only()) co_return response;
   const auto deleted = co_await Ask(with, id, group::Delete{});
   if (!deleted) co_return std::unexpected(deleted.error());
-  co_return v1::DeleteGroupResponse();
+  co_return response;
 }
 
 Answer<void> CheckOffsetsDeleted(const std::string& topic, const group::Verdicts& verdicts) {
@@ -315,6 +410,8 @@ Answer<void> CheckOffsetsDeleted(const std::string& topic, const group::Verdicts
 
 host::Task<Answer<v1::DeleteGroupOffsetsResponse>> DeleteGroupOffsets(
     Coordination with, v1::DeleteGroupOffsetsRequest request) {
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) co_return std::unexpected(plan.error());
   const std::string id = kGroups.IdIn(request.name());
   const auto described = co_await Ask(with, id, group::Describe{});
   if (!described) co_return std::unexpected(described.error());
@@ -339,7 +436,13 @@ host::Task<Answer<v1::DeleteGroupOffsetsResponse>> DeleteGroupOffsets(
     v1::DeleteGroupOffsetsResponse::Partition* deleted = response.add_partitions();
     deleted->set_partition(partition.index);
     deleted->set_committed(offset);
+    plan->Bind(PlaceOf(partition), 0);
   }
+  BindTopic(with.desk->image(), request.topic(), *plan);
+  AddOffsetDeletion({AsText(id)}, request.topic(), response.partitions_size(), *plan);
+  const auto effect = plan->Settle();
+  if (!effect) co_return std::unexpected(effect.error());
+  *response.mutable_effect() = *effect;
   const auto verdicts = co_await Ask(with, id, std::move(erase));
   if (!verdicts) co_return std::unexpected(verdicts.error());
   const auto checked = CheckOffsetsDeleted(request.topic(), *verdicts);

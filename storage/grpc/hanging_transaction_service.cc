@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/concat.h"
 #include "common/base/excerpt.h"
 #include "common/edge/serve.h"
 #include "common/host/homebound.h"
@@ -141,6 +142,41 @@ host::Task<Answer<Response>> RouteAbortHanging(coordinator::Peers* peers, Reques
     all.MergeFrom(*response);
   }
   co_return all;
+}
+
+host::Task<Answer<Response>> PlanAbortHanging(coordinator::Peers* peers, Request request,
+                                              consent::Plan* plan) {
+  request.set_validate_only(true);
+  const auto found = co_await RouteAbortHanging(peers, request);
+  if (!found || found->hanging().empty()) co_return found;
+  for (const admin::v1::HangingTransaction& each : found->hanging()) {
+    plan->Bind(Concat("hanging ", each.partition(), ' ', each.producer_id()), each.first_offset());
+  }
+  const int count = found->hanging_size();
+  plan->Add(consent::Loss{
+      .kind = consent::kTransactions,
+      .resource = request.partition(),
+      .count = count,
+      .description = Concat("aborts ", consent::Counted(count, "hanging transaction"),
+                            ", and discards ", count == 1 ? "its" : "their", " records"),
+  });
+  co_return found;
+}
+
+host::Task<Answer<Response>> AbortHangingWithConsent(coordinator::Peers* peers, Request request) {
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) co_return std::unexpected(plan.error());
+  auto response = co_await PlanAbortHanging(peers, request, &*plan);
+  if (!response) co_return response;
+  const auto effect = plan->Settle();
+  if (!effect) co_return std::unexpected(effect.error());
+  if (!request.validate_only() && !response->hanging().empty()) {
+    request.clear_producer_ids();
+    for (const auto& each : response->hanging()) request.add_producer_ids(each.producer_id());
+    response = co_await RouteAbortHanging(peers, request);
+  }
+  if (response) *response->mutable_effect() = *effect;
+  co_return response;
 }
 
 host::Methods HangingTransactionMethods(Coordination with, std::vector<ShardMonitor> shards) {

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // weir.admin.v1.Transactions, for the transactional ids that this node coordinates.
+#include <algorithm>
 #include <string>
 
+#include "common/base/concat.h"
+#include "common/consent/plan.h"
 #include "common/edge/serve.h"
 #include "storage/grpc/coordinated.h"
 #include "storage/grpc/hanging_transaction_service.h"
@@ -47,36 +50,54 @@ host::Task<Answer<v1::Transaction>> Get(Coordination with, v1::GetTransactionReq
   co_return TransactionOf(id, *its, with.peers->self());
 }
 
-v1::AbortHangingTransactionsRequest OfProducer(const txn::Transaction& its,
-                                               const v1::AbortTransactionRequest& request) {
+v1::AbortHangingTransactionsRequest OfProducer(const txn::Transaction& its) {
   v1::AbortHangingTransactionsRequest out;
   out.add_producer_ids(its.producer.id.value());
   if (its.previous_id != kNoProducer) out.add_producer_ids(its.previous_id.value());
-  out.set_validate_only(request.validate_only());
   return out;
 }
 
-host::Task<Answer<coordinator::Done>> AbortOngoing(Coordination with, std::string id,
-                                                   bool validate_only) {
-  if (!validate_only) co_return co_await Ask(with, id, txn::Abort{});
-  const auto its = co_await Ask(with, id, txn::Describe{});
-  if (!its) co_return std::unexpected(its.error());
-  if (its->status == txn::Status::kOngoing) co_return coordinator::Done{};
-  co_return Refuse(ErrorCode::kInvalidTxnState,
-                   "none is open: the last one is " + std::string(NameOf(its->status)));
+void AddOngoing(const std::string& id, const txn::Transaction& its, WallTime now,
+                consent::Plan& plan) {
+  plan.Bind("transaction",
+            Concat(its.producer.id.value(), ' ', its.producer.epoch.value(), ' ', its.began_at.ms));
+  plan.Add(consent::Loss{
+      .kind = consent::kTransactions,
+      .resource = std::string(kTransactions.prefix) + AsText(id),
+      .count = 1,
+      .description = Concat(
+          "aborts the transaction that ", AsText(id), " began ",
+          std::max<int64_t>(now.ms - its.began_at.ms, 0) / 1000, " s ago, discards its records in ",
+          consent::Counted(std::ssize(its.partitions), "partition"), ", and fences its producer")});
 }
 
 host::Task<Answer<v1::AbortTransactionResponse>> Abort(Coordination with,
                                                        v1::AbortTransactionRequest request) {
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) co_return std::unexpected(plan.error());
   const std::string id = kTransactions.IdIn(request.name());
   const auto its = co_await Ask(with, id, txn::Describe{});
   if (!its) co_return std::unexpected(its.error());
-  // First, because it may be slow and is safe to repeat: a caller that retried after the abort
-  // below would hit the producer's next transaction.
-  const auto swept = co_await RouteAbortHanging(with.peers, OfProducer(*its, request));
+  const bool is_open = its->status == txn::Status::kOngoing;
+  if (is_open) AddOngoing(id, *its, with.peers->host().clock.WallNow(), *plan);
+  auto swept = co_await PlanAbortHanging(with.peers, OfProducer(*its), &*plan);
+  const auto effect = plan->Settle();
+  if (!effect) co_return std::unexpected(effect.error());
+  // First, because it may be slow and is safe to repeat: a caller without a token that retried
+  // after the abort below would hit the producer's next transaction.
+  if (!request.validate_only() && swept && !swept->hanging().empty()) {
+    swept = co_await RouteAbortHanging(with.peers, OfProducer(*its));
+  }
   v1::AbortTransactionResponse response;
+  *response.mutable_effect() = *effect;
   if (swept) *response.mutable_hanging() = swept->hanging();
-  const auto aborted = co_await AbortOngoing(with, id, request.validate_only());
+  Answer<coordinator::Done> aborted;
+  if (!is_open) {
+    aborted = Refuse(ErrorCode::kInvalidTxnState,
+                     "none is open: the last one is " + std::string(NameOf(its->status)));
+  } else if (!request.validate_only()) {
+    aborted = co_await Ask(with, id, txn::Abort{.began_at = its->began_at});
+  }
   if (aborted) co_return response;
   if (aborted.error().code != ErrorCode::kInvalidTxnState)
     co_return std::unexpected(aborted.error());

@@ -97,10 +97,12 @@ TEST_F(Cutover, PromotesATopicThatIsYoungerThanTheLastRound) {
 TEST_F(Cutover, PromotesNothingWhileATopicWouldStayBehind) {
   for (Region* region : {&east_, &west_}) region->CreateTopic("taken");
   StartMirror();
-  Promote(west_);
-  RunFor(seconds(5));
-  EXPECT_THAT(Describe(west_).topics(0).waiting_for(), HasSubstr("topic taken would stay behind"));
+  v1::PromoteMirrorRequest request;
+  request.set_name(Describe(west_).mirror().name());
+  EXPECT_THAT(PROMOTE_REFUSAL, HasSubstr("topic taken would stay behind"));
+  EXPECT_EQ(Describe(west_).topics(0).state(), v1::MirrorTopic::STATE_MIRRORING);
   UpdateMirror([](v1::MirrorSpec& spec) { spec.add_excluded_topics("taken"); });
+  Promote(west_);
   AwaitWritable(west_);
 }
 

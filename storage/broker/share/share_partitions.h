@@ -94,9 +94,9 @@ class SharePartitions {
   // Releases all that the member holds there, because its session has ended.
   virtual void ReleaseAll(Member member, const PartitionId& partition) = 0;
 
-  // Finishes every record below the high watermark, without dead letters. `done` gets how many were
-  // unfinished, once that is durable.
-  virtual void Purge(std::string group, const PartitionId& partition,
+  // Finishes every record below both `end` and the high watermark, without dead letters. `done`
+  // gets how many were unfinished, once that is durable.
+  virtual void Purge(std::string group, const PartitionId& partition, Offset end,
                      Callback<void(Answer<int64_t>)> done) = 0;
 
   // Loads the share partition although nobody fetches, so that it stores where it begins and writes

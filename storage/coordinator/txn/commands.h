@@ -51,6 +51,8 @@ struct Complete {
 // As if its time were over.
 struct Abort {
   using Outcome = Done;
+  // Only the transaction that began then.
+  std::optional<WallTime> began_at = {};
 };
 
 struct Describe {

@@ -136,8 +136,12 @@ Answer<Transition> Step(const Transaction& now, const Complete&, const Surroundi
   return Transition{std::move(next), Done{}};
 }
 
-Answer<Transition> Step(const Transaction& now, const Abort&, const Surroundings&) {
+Answer<Transition> Step(const Transaction& now, const Abort& abort, const Surroundings&) {
   if (now.status != Status::kOngoing) return RefuseStatus(now, "none is open");
+  if (abort.began_at && *abort.began_at != now.began_at) {
+    return Refuse(ErrorCode::kInvalidTxnState,
+                  "that transaction has ended, and its producer has begun another");
+  }
   return Transition{Aborted(now, true), Done{}};
 }
 

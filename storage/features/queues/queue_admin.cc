@@ -6,7 +6,9 @@
 #include <iterator>
 
 #include "common/access/grpc/rules/requirement.h"
+#include "common/base/concat.h"
 #include "common/base/excerpt.h"
+#include "common/consent/plan.h"
 #include "common/edge/serve.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/internal_topics.h"
@@ -66,6 +68,46 @@ Answer<void> CheckRedrive(const v1::RedriveQueueRequest& request, int32_t partit
                   "remaining must be empty, or as the previous call returned it");
   }
   return {};
+}
+
+v1::PurgeQueueResponse::Partition PurgedOf(const v1::Queue::Partition& partition) {
+  v1::PurgeQueueResponse::Partition purged;
+  purged.set_topic(partition.topic());
+  purged.set_partition(partition.partition());
+  purged.set_purged_count(partition.backlog().depth());
+  return purged;
+}
+
+// Records that arrive after the preview stay.
+std::map<NodeId, node::v1::LeaderPurgeRequest> BindPurge(const storage::ShardCore& core,
+                                                         const std::string& group,
+                                                         const QueuePartitions& partitions,
+                                                         consent::Plan& plan) {
+  std::map<NodeId, node::v1::LeaderPurgeRequest> requests;
+  std::map<std::string, int64_t> depths;
+  for (const v1::Queue::Partition& each : partitions) {
+    const auto id = coordinator::TopicPartition{each.topic(), each.partition()}.IdIn(core.image());
+    const std::string place = PlaceOf(each.topic(), each.partition());
+    plan.Bind("topic " + each.topic(), id.value_or(PartitionId()).topic.ToBytes());
+    // A seek since the preview would have brought finished records back.
+    plan.BindAtMost("start " + place, -each.start_offset());
+    node::v1::LeaderPurgeRequest& at_leader = requests[id ? core.peers->LeaderOf(*id) : kNoNode];
+    at_leader.set_group_id(group);
+    at_leader.add_end_offsets(plan.Pin("end " + place, each.high_watermark()));
+    *at_leader.add_partitions() = PurgedOf(each);
+    depths[each.topic()] += each.backlog().depth();
+  }
+  for (const auto& [topic, depth] : depths) {
+    const int64_t count = plan.Pin("depth " + topic, depth);
+    if (count == 0) continue;
+    plan.Add(consent::Loss{
+        .kind = consent::kSkippedRecords,
+        .resource = "topics/" + topic,
+        .count = count,
+        .description = Concat("discards up to ", consent::Counted(count, "unfinished record"),
+                              " of ", topic, " from queue ", api::AsText(group))});
+  }
+  return requests;
 }
 
 }  // namespace
@@ -187,9 +229,9 @@ host::Task<Answer<v1::Queue>> QueueAdmin::Get(host::Caller caller, v1::GetQueueR
   co_return queue;
 }
 
-Answer<v1::PurgeQueueResponse> QueueAdmin::PlanPurge(const host::Caller& caller,
-                                                     const v1::PurgeQueueRequest& request,
-                                                     const v1::Queue& queue) const {
+Answer<QueuePartitions> QueueAdmin::PartitionsToPurge(const host::Caller& caller,
+                                                      const v1::PurgeQueueRequest& request,
+                                                      const v1::Queue& queue) const {
   std::set<std::string> topics;
   for (const std::string& name : request.topics()) {
     if (std::ranges::count(queue.topics(), name, &v1::Queue::Topic::topic) == 0) {
@@ -206,7 +248,7 @@ Answer<v1::PurgeQueueResponse> QueueAdmin::PlanPurge(const host::Caller& caller,
     if (!allowed) return std::unexpected(allowed.error());
     topics.insert(each.topic());
   }
-  v1::PurgeQueueResponse plan;
+  QueuePartitions partitions;
   for (const v1::Queue::Partition& each : queue.partitions()) {
     if (!topics.contains(each.topic())) continue;
     if (each.backlog().depth() == kUnknown) {
@@ -214,12 +256,9 @@ Answer<v1::PurgeQueueResponse> QueueAdmin::PlanPurge(const host::Caller& caller,
                                                         PlaceOf(each.topic(), each.partition()) +
                                                         " is unavailable. Nothing was purged.");
     }
-    v1::PurgeQueueResponse::Partition& added = *plan.add_partitions();
-    added.set_topic(each.topic());
-    added.set_partition(each.partition());
-    added.set_purged_count(each.backlog().depth());
+    partitions.push_back(each);
   }
-  return plan;
+  return partitions;
 }
 
 host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller,
@@ -228,17 +267,20 @@ host::Task<Answer<v1::PurgeQueueResponse>> QueueAdmin::Purge(host::Caller caller
   if (!group) co_return std::unexpected(group.error());
   const auto queue = co_await Describe(*group);
   if (!queue) co_return std::unexpected(queue.error());
-  auto plan = PlanPurge(caller, request, *queue);
-  if (!plan || request.validate_only()) co_return plan;
-  std::map<NodeId, node::v1::LeaderPurgeRequest> requests;
-  for (const v1::PurgeQueueResponse::Partition& each : plan->partitions()) {
-    const auto id = coordinator::TopicPartition{each.topic(), each.partition()}.IdIn(core_.image());
-    node::v1::LeaderPurgeRequest& at_leader = requests[id ? core_.peers->LeaderOf(*id) : kNoNode];
-    at_leader.set_group_id(*group);
-    *at_leader.add_partitions() = each;
+  const auto partitions = PartitionsToPurge(caller, request, *queue);
+  if (!partitions) co_return std::unexpected(partitions.error());
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) co_return std::unexpected(plan.error());
+  const auto requests = BindPurge(core_, *group, *partitions, *plan);
+  const auto effect = plan->Settle();
+  if (!effect) co_return std::unexpected(effect.error());
+  v1::PurgeQueueResponse purged;
+  *purged.mutable_effect() = *effect;
+  if (request.validate_only()) {
+    for (const auto& each : *partitions) *purged.add_partitions() = PurgedOf(each);
+    co_return purged;
   }
   const auto responses = co_await client_.AskEach(node::v1::NodeQueues::kPurge, requests);
-  v1::PurgeQueueResponse purged;
   for (const auto& [leader, response] : responses) {
     if (!response) {
       co_return PartitionFailure("some partitions may have been purged, but not all",

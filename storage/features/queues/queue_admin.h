@@ -8,12 +8,15 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "proto/node/node_queues.pb.h"
 #include "storage/internal_client/internal_client.h"
 #include "storage/shard/shard_core.h"
 
 namespace weir::queues {
+
+using QueuePartitions = std::vector<admin::v1::Queue::Partition>;
 
 class QueueAdmin {
  public:
@@ -46,9 +49,9 @@ class QueueAdmin {
   void Summarize(const host::Caller& caller, admin::v1::Queue& queue) const;
   Answer<void> AuthorizeTopic(const host::Caller& caller, rpc::MethodName method,
                               security::Operation operation, const std::string& topic) const;
-  Answer<admin::v1::PurgeQueueResponse> PlanPurge(const host::Caller& caller,
-                                                  const admin::v1::PurgeQueueRequest& request,
-                                                  const admin::v1::Queue& queue) const;
+  Answer<QueuePartitions> PartitionsToPurge(const host::Caller& caller,
+                                            const admin::v1::PurgeQueueRequest& request,
+                                            const admin::v1::Queue& queue) const;
   Answer<node::v1::NodeRedriveRequest> PlanRedriveCall(
       const host::Caller& caller, const std::string& group,
       const admin::v1::RedriveQueueRequest& request, const admin::v1::Queue& queue) const;

@@ -50,9 +50,9 @@ host::Task<Answer<void>> AcknowledgeOne(share::SharePartitions* shares, std::str
 }
 
 host::Task<Answer<int64_t>> PurgeOne(share::SharePartitions* shares, std::string group,
-                                     PartitionId partition) {
+                                     PartitionId partition, Offset end) {
   co_return co_await host::Await<Answer<int64_t>>(
-      [&](auto done) { shares->Purge(group, partition, std::move(done)); });
+      [&](auto done) { shares->Purge(group, partition, end, std::move(done)); });
 }
 
 void PutView(const share::LeaderView& view, node::v1::GetLeaderViewsResponse::View* out) {
@@ -220,10 +220,13 @@ host::Task<Answer<admin::v1::PurgeQueueResponse>> QueueLeader::Purge(
     host::Caller /*caller*/, node::v1::LeaderPurgeRequest request) {
   CO_RETURN_IF_ERROR(CheckGroupId(request.group_id()));
   std::vector<host::Task<Answer<int64_t>>> calls;
-  for (const auto& each : request.partitions()) {
-    const coordinator::TopicPartition name{each.topic(), each.partition()};
-    calls.push_back(
-        PurgeOne(shares_, request.group_id(), name.IdIn(peers_->image()).value_or(PartitionId())));
+  for (int i = 0; i < request.partitions_size(); ++i) {
+    const auto& each = request.partitions(i);
+    const auto id =
+        coordinator::TopicPartition{each.topic(), each.partition()}.IdIn(peers_->image());
+    const Offset end =
+        i < request.end_offsets_size() ? Offset(request.end_offsets(i)) : Offset::Max();
+    calls.push_back(PurgeOne(shares_, request.group_id(), id.value_or(PartitionId()), end));
   }
   const std::vector<Answer<int64_t>> counts = co_await host::All(std::move(calls));
   admin::v1::PurgeQueueResponse response;

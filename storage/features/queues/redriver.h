@@ -10,12 +10,15 @@
 
 #include "proto/node/node_queues.pb.h"
 #include "storage/coordinator/desk.h"
+#include "storage/coordinator/redrive_group.h"
 #include "storage/internal_client/internal_client.h"
 
 namespace weir::queues {
 
 // The consumer group that stores the position.
-inline std::string RedriveGroupOf(const std::string& queue) { return "__redrive." + queue; }
+inline std::string RedriveGroupOf(const std::string& queue) {
+  return std::string(coordinator::kRedriveGroupPrefix) + queue;
+}
 
 class Redriver {
  public:

@@ -10,6 +10,7 @@
 #include "common/metadata/internal_topics.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/statistics.pb.h"
+#include "storage/coordinator/redrive_group.h"
 #include "storage/features/statistics/describe_group.h"
 #include "storage/internal_client/lookups.h"
 #include "storage/internal_client/topic_readers.h"
@@ -62,6 +63,9 @@ host::Task<GroupListService::AllGroups> GroupListService::ListAllGroups() {
         all.unavailable_partitions.insert(static_cast<int32_t>(partition));
       }
     }
+    std::erase_if(all.rows, [](const GroupRow& row) {
+      return row.id.starts_with(coordinator::kRedriveGroupPrefix);
+    });
     return all;
   };
   co_return co_await host::Computed(core_.host.work, std::move(merge));

@@ -9,7 +9,9 @@
 #include <ranges>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "common/base/excerpt.h"
+#include "common/consent/plan.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/tiering.h"
 #include "proto/node/group_offsets.pb.h"
@@ -162,8 +164,25 @@ host::Task<Answer<admin::v1::DiscardBackupsResponse>> Restorer::DiscardBackups(
   if (!backups) co_return NotAttempted(backups.error().message);
   if (auto current = co_await controller_.CatchUp(); !current)
     co_return NotAttempted(current.error().message);
-  const auto lost = co_await DescribeLostHistory(scope_.host(), image(), *std::move(backups));
+  auto lost = co_await DescribeLostHistory(scope_.host(), image(), *std::move(backups));
   if (!lost) co_return NotAttempted(lost.error().message);
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) co_return std::unexpected(plan.error());
+  int64_t records = 0;
+  for (const auto& topic : lost->topics()) records += topic.record_count();
+  for (const std::string& key : lost->keys()) plan->Bind(key, 0);
+  if (!lost->keys().empty()) {
+    plan->Add(consent::Loss{
+        .kind = consent::kBackups,
+        .resource = "backups",
+        .count = lost->keys_size(),
+        .description =
+            Concat("deletes ", consent::Counted(lost->keys_size(), "backup"), ", and up to ",
+                   consent::Counted(records, "record"), " that nothing else references")});
+  }
+  const auto effect = plan->Settle();
+  if (!effect) co_return std::unexpected(effect.error());
+  *lost->mutable_effect() = *effect;
   if (request.validate_only()) co_return *lost;
   for (const std::string& key : lost->keys()) {
     const auto deleted = co_await DeleteObject(scope_.store(), key);

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "common/base/concat.h"
+#include "common/consent/plan.h"
 #include "common/host/outbound.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/core/filters.h"
@@ -87,6 +89,29 @@ AdminCall<Response> Respond(const MirrorDirectory& mirrors, const Request& reque
   co_return response;
 }
 
+Answer<v1::Effect> EffectOfUpdate(const MirrorDirectory& mirrors, v1::UpdateMirrorRequest request,
+                                  const metadata::Mirror& mirror, bool begins_following) {
+  // A token is no secret, so nothing in it may derive from one.
+  request.clear_secrets();
+  auto plan = consent::Plan::For(request, consent::Destroys::kAsSideEffect);
+  if (!plan) return std::unexpected(plan.error());
+  plan->Bind("mirror", mirror.created_in.value());
+  int64_t count = 0;
+  for (const auto& [name, id] : MirroredTopicsOf(mirrors.image(), mirror.name)) {
+    if (!begins_following || !mirrors.image().IsMirrored(id)) continue;
+    plan->Bind("topic " + name, id.ToBytes());
+    ++count;
+  }
+  if (count > 0) {
+    plan->Add(consent::Loss{.kind = consent::kRecords,
+                            .resource = request.name(),
+                            .description = Concat("deletes from ", consent::Counted(count, "topic"),
+                                                  " of mirror ", mirror.name,
+                                                  " all records that the source has deleted")});
+  }
+  return mirrors.Settle(*plan, request.request_id());
+}
+
 template <class Response, class Request>
 AdminCall<Response> SetPaused(MirrorDirectory mirrors, Request request, bool is_paused) {
   const auto mirror = co_await mirrors.FindLatest(request.name());
@@ -149,7 +174,12 @@ AdminCall<v1::UpdateMirrorResponse> UpdateMirror(MirrorDirectory mirrors,
   }
   ChangeMirrorRequest change = ChangeOf(*mirror);
   *change.mutable_update() = RecordOf(*updated, mirror->source_cluster_id);
-  co_return co_await Respond<v1::UpdateMirrorResponse>(mirrors, request, std::move(change));
+  const auto effect = EffectOfUpdate(mirrors, request, *mirror,
+                                     updated->spec.follow_deletions() && !stored->spec.follow_deletions());
+  if (!effect) co_return std::unexpected(effect.error());
+  v1::UpdateMirrorResponse response;
+  *response.mutable_effect() = *effect;
+  co_return co_await Respond(mirrors, request, std::move(change), std::move(response));
 }
 
 AdminCall<v1::PauseMirrorResponse> PauseMirror(MirrorDirectory mirrors,
@@ -173,7 +203,17 @@ AdminCall<v1::DeleteMirrorResponse> DeleteMirror(MirrorDirectory mirrors,
   if (!mirror) co_return std::unexpected(mirror.error());
   ChangeMirrorRequest change = ChangeOf(*mirror);
   change.set_remove(true);
-  co_return co_await Respond<v1::DeleteMirrorResponse>(mirrors, request, std::move(change));
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) co_return std::unexpected(plan.error());
+  plan->Bind("mirror", mirror->created_in.value());
+  plan->Add(consent::Loss{.kind = consent::kAccess,
+                          .resource = request.name(),
+                          .description = "deletes mirror " + mirror->name + " with its secrets, and no topic"});
+  const auto effect = mirrors.Settle(*plan, request.request_id());
+  if (!effect) co_return std::unexpected(effect.error());
+  v1::DeleteMirrorResponse response;
+  *response.mutable_effect() = *effect;
+  co_return co_await Respond(mirrors, request, std::move(change), std::move(response));
 }
 
 }  // namespace weir::mirror

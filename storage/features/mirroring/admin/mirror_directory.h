@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "common/consent/plan.h"
 #include "common/host/task.h"
 #include "proto/node/mirror_changes.pb.h"
 #include "storage/features/mirroring/admin/core/definition.h"
@@ -52,6 +53,10 @@ class MirrorDirectory {
 
   // Whether the controller has carried out a request with this id.
   bool IsRepeated(const std::string& request_id) const;
+  // As Plan::Settle, except that a repeated request needs no new consent.
+  Answer<admin::v1::Effect> Settle(const consent::Plan& plan, const std::string& request_id) const {
+    return !plan.is_preview() && IsRepeated(request_id) ? admin::v1::Effect() : plan.Settle();
+  }
   // Returns when the image has the change.
   AdminCall<LogIndex> Change(node::v1::ChangeMirrorRequest change) const;
   // The same on behalf of a client's request, whose id and validate_only it takes.

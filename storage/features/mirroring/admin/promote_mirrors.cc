@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <chrono>
+#include <functional>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "common/base/concat.h"
+#include "common/consent/plan.h"
 #include "common/metadata/topic_config.h"
 #include "common/mirroring/sync_node.h"
 #include "storage/features/mirroring/account/missing_schemas.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/core/account.h"
 #include "storage/features/mirroring/link/cluster_calls.h"
+#include "storage/features/mirroring/source/topics.h"
 
 namespace weir::mirror {
 namespace {
@@ -18,6 +24,8 @@ using metadata::MirrorPhase;
 using TopicRecord = metadata::v1::MirroringRecord::Topic;
 
 constexpr Duration kComparisonTimeout = std::chrono::seconds(3);
+// Less than a client waits for one node.
+constexpr Duration kTopicListTimeout = std::chrono::seconds(1);
 
 enum class PhaseCommand { kPromote, kCancel, kFailOver };
 
@@ -141,6 +149,78 @@ host::Task<void> AddMissingSchemas(const storage::ShardCore* core, metadata::Mir
   account->set_left_out_count(account->left_out_count() + more.left_out_count());
 }
 
+// The lag is as of the last contact with the source, so only the time bounds the loss.
+std::string LossOf(const google::protobuf::RepeatedPtrField<v1::MirrorTopic>& topics) {
+  int64_t lag = 0;
+  int64_t lag_ms = 0;
+  int64_t open = 0;
+  for (const v1::MirrorTopic& topic : topics) {
+    lag += topic.lag();
+    lag_ms = std::max(lag_ms, topic.lag_ms());
+    open += topic.open_transactions();
+  }
+  std::string loss = Concat("what the source received in the last ", lag_ms / 1000 + 1, " s");
+  if (std::ranges::any_of(topics, &v1::MirrorTopic::never_caught_up)) {
+    loss = "records of any age, because the first copy is not known to be complete";
+    if (lag == 0) loss += ",";
+  }
+  if (lag > 0) loss += ", at least " + consent::Counted(lag, "offset") + ",";
+  loss += " may be lost";
+  if (open == 0) return loss;
+  return loss + ", and " + consent::Counted(open, "transaction") + " would be aborted";
+}
+
+Answer<v1::Effect> EffectOfFailover(const MirrorDirectory& mirrors,
+                                    const v1::FailOverMirrorRequest& request,
+                                    const TopicsByName& topics,
+                                    const v1::FailOverMirrorResponse& described) {
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) return std::unexpected(plan.error());
+  for (const auto& [name, id] : topics) plan->Bind("topic " + name, id.ToBytes());
+  if (!topics.empty()) {
+    plan->Add(consent::Loss{
+        .kind = consent::kRecords,
+        .resource = request.name(),
+        .description = Concat("fails over ", consent::Counted(std::ssize(topics), "topic"),
+                              ", after which ", LossOf(described.topics()))});
+  }
+  return mirrors.Settle(*plan, request.request_id());
+}
+
+AdminCall<std::vector<std::string>> ReadTopicNames(const MirrorDirectory* mirrors, Link link) {
+  const auto source = co_await mirrors->LogIn(link.client);
+  if (!source) co_return std::unexpected(source.error());
+  co_return MatchingTopics(link.spec, **source);
+}
+
+// A promotion of the whole mirror waits for every topic of the source, and one whose name is taken
+// here never comes. If the source is slow, the last round's problems name those.
+AdminCall<void> CheckNoNameIsTaken(const MirrorDirectory* mirrors, metadata::Mirror mirror,
+                                   MirrorObservation observed) {
+  const auto definition = StoredDefinition(mirror);
+  if (!definition) co_return std::unexpected(definition.error());
+  const auto read = co_await mirrors->WithSource<std::vector<std::string>>(
+      *definition, mirror.source_cluster_id, kTopicListTimeout,
+      std::bind_front(ReadTopicNames, mirrors));
+  std::vector<std::string> names = read.value_or(std::vector<std::string>());
+  if (!read && observed.sync) {
+    for (const auto& problem : observed.sync->problems()) names.push_back(problem.topic());
+  }
+  const TopicsByName own = MirroredTopicsOf(mirrors->image(), mirror.name);
+  std::erase_if(names, [&](const std::string& name) {
+    return own.contains(name) || mirrors->image().TopicNamed(name) == nullptr ||
+           !CopiesTopic(definition->spec, name);
+  });
+  if (names.empty()) co_return Answer<void>();
+  co_return Refuse(
+      ErrorCode::kPolicyViolation,
+      Concat("the promotion could never end: topic ", names.front(),
+             names.size() > 1 ? Concat(" and ", names.size() - 1, " more") : "",
+             " would stay behind, because another topic of this name exists here. Exclude it with "
+             "weir mirror update ",
+             mirror.name, ", delete it here, or fail back"));
+}
+
 template <class Response, class Request>
 AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseCommand command) {
   const auto mirror = co_await mirrors.FindLatest(request.name());
@@ -148,6 +228,11 @@ AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseComm
   const MirrorObservation observed = co_await mirrors.Observe(*mirror);
   const auto topics = ConcernedTopics(mirrors.image(), *mirror, request.topics(), command);
   if (!topics) co_return std::unexpected(topics.error());
+  if (command == PhaseCommand::kPromote && request.topics().empty() && !topics->empty() &&
+      !mirrors.IsRepeated(request.request_id())) {
+    const Answer<void> may_end = co_await CheckNoNameIsTaken(&mirrors, *mirror, observed);
+    if (!may_end) co_return std::unexpected(may_end.error());
+  }
   Response response;
   const v1::GetMirrorResponse described = DescribeMirror(mirrors.image(), *mirror, observed);
   for (const v1::MirrorTopic& topic : described.topics()) {
@@ -160,6 +245,9 @@ AdminCall<Response> SetPhase(MirrorDirectory mirrors, Request request, PhaseComm
       const auto compared = co_await CompareWithSnapshot(&mirrors.core(), *mirror);
       AddComparison(compared, *response.mutable_account());
     }
+    const auto effect = EffectOfFailover(mirrors, request, *topics, response);
+    if (!effect) co_return std::unexpected(effect.error());
+    *response.mutable_effect() = *effect;
   }
   const auto index = co_await mirrors.Submit(
       request, PhaseChangeOf(*mirror, *topics, command, request.topics().empty()));

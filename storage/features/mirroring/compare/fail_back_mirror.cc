@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/concat.h"
+#include "common/consent/plan.h"
 #include "common/host/sleep.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/route.h"
@@ -219,7 +221,10 @@ class Failback {
     const auto groups = co_await GroupsToRewind(&core_, *plan);
     if (!groups) co_return std::unexpected(groups.error());
     const ChangeMirrorRequest::Adoption adoption = co_await PlanAdoption(link);
-    const FailBackMirrorResponse preview = Describe(*plan, *groups);
+    FailBackMirrorResponse preview = Describe(*plan, *groups);
+    ready = Consent(*plan, preview);
+    if (!ready) co_return std::unexpected(ready.error());
+    *preview.mutable_effect() = effect_;
     if (request_.validate_only()) co_return preview;
     ready = CheckLimit(preview);
     if (ready) ready = co_await CheckNoReaders(&core_, *plan);
@@ -352,6 +357,7 @@ class Failback {
   FailBackMirrorResponse Describe(const FailbackPlan& plan,
                                   const std::vector<GroupCopy>& groups) const {
     FailBackMirrorResponse response;
+    *response.mutable_effect() = effect_;
     *response.mutable_account() = WithCaveats(account_, core_.image(), plan).ToMessage();
     for (const GroupCopy& group : groups) {
       if (response.rewound_groups_size() < kRemovalsMax)
@@ -372,12 +378,46 @@ class Failback {
     return response;
   }
 
+  // A token stands for max_removed_offsets, which a caller may send as well.
+  Answer<void> Consent(const FailbackPlan& partitions, const FailBackMirrorResponse& planned) {
+    FailBackMirrorRequest bound = request_;
+    bound.clear_max_removed_offsets();
+    auto plan = consent::Plan::For(bound, consent::Destroys::kByName);
+    if (!plan) return std::unexpected(plan.error());
+    std::map<TopicId, int64_t> removed;
+    for (const PlannedPartition& each : partitions)
+      removed[each.id.topic] += each.removal.offset_count();
+    for (const FailbackTopic& topic : topics_) {
+      const int64_t count = removed[topic.id];
+      plan->BindAtMost("topic " + topic.id.ToBytes(), count);
+      if (count == 0) continue;
+      plan->Add(consent::Loss{.kind = consent::kRecords,
+                              .resource = "topics/" + topic.name,
+                              .count = count,
+                              .description = Concat("removes ", consent::Counted(count, "offset"),
+                                                    " from the end of ", topic.name)});
+    }
+    for (const std::string& group : planned.rewound_groups()) plan->Bind("group " + group, 0);
+    if (const int count = planned.rewound_groups_size(); count > 0) {
+      plan->Add(consent::Loss{
+          .kind = consent::kOffsets,
+          .resource = request_.name(),
+          .count = count,
+          .description = "moves back the offsets of " + consent::Counted(count, "group")});
+    }
+    const auto effect = plan->Settle();
+    if (!effect) return std::unexpected(effect.error());
+    effect_ = *effect;
+    removed_max_ = request_.max_removed_offsets();
+    if (removed_max_ == 0 && plan->has_token()) removed_max_ = planned.removed_offsets();
+    return {};
+  }
+
   Answer<void> CheckLimit(const FailBackMirrorResponse& planned) const {
-    if (planned.removed_offsets() <= request_.max_removed_offsets()) return {};
+    if (planned.removed_offsets() <= removed_max_) return {};
     return Refuse(ErrorCode::kPolicyViolation,
                   "the failback would remove " + std::to_string(planned.removed_offsets()) +
-                      " offsets, and max_removed_offsets allows " +
-                      std::to_string(request_.max_removed_offsets()) +
+                      " offsets, and max_removed_offsets allows " + std::to_string(removed_max_) +
                       "; stop the producers here, and preview it again");
   }
 
@@ -474,6 +514,8 @@ class Failback {
   std::vector<FailbackTopic> topics_;
   std::map<std::string, Uuid> source_ids_;
   Account account_;
+  admin::v1::Effect effect_;
+  int64_t removed_max_ = 0;
 };
 
 }  // namespace

@@ -73,9 +73,9 @@ void PartitionDriver::CancelAcquire(FetchId id) {
   waiters_.erase(waiter);
 }
 
-void PartitionDriver::Purge(Callback<void(Answer<int64_t>)> done) {
+void PartitionDriver::Purge(Offset end, Callback<void(Answer<int64_t>)> done) {
   last_used_ = tenure_.environment.host.clock.Now();
-  purges_.push_back({last_used_ + kPurgeTimeout, std::move(done)});
+  purges_.push_back({end, last_used_ + kPurgeTimeout, std::move(done)});
   advance_.Ask();
 }
 
@@ -200,7 +200,7 @@ void PartitionDriver::DropFailedState() {
   RefuseAcks({was_fenced ? ErrorCode::kNotLeaderOrFollower : ErrorCode::kUnknownServerError,
               failure.message});
   if (!was_fenced) RefusePurges(failure);
-  for (PendingPurge& purge : purges_) purge = {purge.deadline, std::move(purge.done)};
+  for (PendingPurge& purge : purges_) purge = {purge.end, purge.deadline, std::move(purge.done)};
   for (auto waiter = waiters_.begin(); waiter != waiters_.end();) {
     if (was_fenced || (waiter->request.creates_group && !had_created)) {
       waiter++->check = {};
@@ -267,7 +267,7 @@ void PartitionDriver::BeginPurges(SharePartition& state, partition::Partition& p
     if (purge.count || state.is_sweeping()) continue;
     // Until a new leader knows its high watermark, it could leave out committed records.
     if (const auto offsets = partition.offsets().All()) {
-      purge.count = state.Purge(offsets->high_watermark);
+      purge.count = state.Purge(std::min(purge.end, offsets->high_watermark));
     }
   }
 }

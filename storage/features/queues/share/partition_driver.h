@@ -63,7 +63,7 @@ class PartitionDriver {
 
   // As in SharePartitions. Only these three load the state.
   void Acquire(AcquireRequest request);
-  void Purge(Callback<void(Answer<int64_t>)> done);
+  void Purge(Offset end, Callback<void(Answer<int64_t>)> done);
   void Wake();
 
   void CancelAcquire(FetchId id);
@@ -115,6 +115,7 @@ class PartitionDriver {
     Callback<void(Answer<void>)> done;
   };
   struct PendingPurge {
+    Offset end;
     Instant deadline;
     Callback<void(Answer<int64_t>)> done;
     // Set when it begins, and when all its records are finished.

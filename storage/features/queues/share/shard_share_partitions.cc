@@ -41,10 +41,11 @@ void ShardSharePartitions::Acquire(const ShareKey& key, AcquireRequest request) 
   (*driver)->Acquire(std::move(request));
 }
 
-void ShardSharePartitions::Purge(const ShareKey& key, Callback<void(Answer<int64_t>)> done) {
+void ShardSharePartitions::Purge(const ShareKey& key, Offset end,
+                                 Callback<void(Answer<int64_t>)> done) {
   const auto driver = FindOrStart(key);
   if (!driver) return done(std::unexpected(driver.error()));
-  (*driver)->Purge(std::move(done));
+  (*driver)->Purge(end, std::move(done));
 }
 
 void ShardSharePartitions::Wake(const ShareKey& key) {

@@ -26,7 +26,7 @@ class ShardSharePartitions {
 
   // As in PartitionDriver.
   void Acquire(const ShareKey& key, AcquireRequest request);
-  void Purge(const ShareKey& key, Callback<void(Answer<int64_t>)> done);
+  void Purge(const ShareKey& key, Offset end, Callback<void(Answer<int64_t>)> done);
   void Wake(const ShareKey& key);
   void Acknowledge(const ShareKey& key, const std::string& member,
                    const std::vector<AckRange>& ranges, Callback<void(Answer<void>)> done);

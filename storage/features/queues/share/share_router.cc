@@ -199,11 +199,13 @@ void ShareRouter::ReleaseAll(Member member, const PartitionId& partition) {
            [id = std::move(member.id)](PartitionDriver& driver) { driver.ReleaseAll(id); });
 }
 
-void ShareRouter::Purge(std::string group, const PartitionId& partition,
+void ShareRouter::Purge(std::string group, const PartitionId& partition, Offset end,
                         Callback<void(Answer<int64_t>)> done) {
-  At(partition, [key = ShareKey{partition, std::move(group)},
-                 done = host::Homebound(host_.strand, std::move(done))](
-                    ShardSharePartitions& there) mutable { there.Purge(key, std::move(done)); });
+  At(partition,
+     [key = ShareKey{partition, std::move(group)}, end,
+      done = host::Homebound(host_.strand, std::move(done))](ShardSharePartitions& there) mutable {
+       there.Purge(key, end, std::move(done));
+     });
 }
 
 void ShareRouter::Wake(std::string group, const PartitionId& partition) {

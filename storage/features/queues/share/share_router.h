@@ -36,7 +36,7 @@ class ShareRouter final : public SharePartitions {
   void Return(Member member, const PartitionId& partition,
               std::vector<AcquiredRange> ranges) override;
   void ReleaseAll(Member member, const PartitionId& partition) override;
-  void Purge(std::string group, const PartitionId& partition,
+  void Purge(std::string group, const PartitionId& partition, Offset end,
              Callback<void(Answer<int64_t>)> done) override;
   void Wake(std::string group, const PartitionId& partition) override;
   void Describe(std::optional<std::string> group,

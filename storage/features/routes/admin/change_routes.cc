@@ -6,8 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "common/base/planted_bug.h"
 #include "common/codec/crc32c.h"
+#include "common/consent/plan.h"
 #include "common/host/sleep.h"
 #include "common/metadata/route_records.h"
 #include "common/security/sasl/principal.h"
@@ -27,14 +29,13 @@ constexpr Duration kLeaderRetryDelay = std::chrono::milliseconds(50);
 
 template <class Response, class Request>
 Call<Response> Submit(const RouteDirectory& routes, const Request& request,
-                      ChangeRouteRequest change) {
+                      ChangeRouteRequest change, Response response = {}) {
   change.set_request_id(request.request_id());
   change.set_validate_only(request.validate_only());
   change.set_request_fingerprint(
       codec::Crc32c(request.SerializeAsString(), codec::Crc32c(request.GetTypeName())));
   const auto index = co_await routes.Change(std::move(change));
   if (!index) co_return std::unexpected(index.error());
-  Response response;
   response.set_metadata_index(index->value());
   co_return response;
 }
@@ -172,6 +173,59 @@ Answer<metadata::RouteSkip> SkipOf(const v1::SkipRouteRecordsRequest::Range& ran
                                                 std::to_string(last));
 }
 
+// The controller responds to a repeated request as it did to the first.
+Answer<v1::Effect> Settle(const RouteDirectory& routes, const std::string& request_id,
+                          const consent::Plan& plan) {
+  const auto id = RequestId::FromBytes(request_id);
+  const bool is_repeated = id && routes.image().requests.Find(*id) != nullptr;
+  return is_repeated && !plan.is_preview() ? v1::Effect() : plan.Settle();
+}
+
+Call<v1::Effect> PlanDeletion(const RouteDirectory& routes, v1::DeleteRouteRequest request,
+                              metadata::Route route) {
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) co_return std::unexpected(plan.error());
+  int64_t lag = 0;
+  if (plan->is_preview()) {
+    for (const auto& each : co_await route::CollectProgress(routes.peers(), route))
+      lag += each.lag();
+  }
+  lag = plan->Pin("lag", lag);
+  plan->Bind("route", route.created_in.value());
+  plan->Add(consent::Loss{
+      .kind = consent::kOffsets,
+      .resource = request.name(),
+      .description = Concat("deletes route ", route.name, " with its position in ", route.source)});
+  if (lag > 0) {
+    plan->Add(consent::Loss{.kind = consent::kSkippedRecords,
+                            .resource = request.name(),
+                            .count = lag,
+                            .description = Concat("leaves up to ", consent::Counted(lag, "record"),
+                                                  " of ", route.source, " unrouted")});
+  }
+  co_return Settle(routes, request.request_id(), *plan);
+}
+
+Answer<v1::Effect> PlanSkip(const RouteDirectory& routes,
+                            const v1::SkipRouteRecordsRequest& request,
+                            const metadata::Route& route, const TopicId& source) {
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) return std::unexpected(plan.error());
+  int64_t count = 0;
+  for (const auto& range : request.ranges()) count += range.end_offset() - range.start_offset();
+  plan->Bind("route", route.created_in.value());
+  plan->Bind("source", source.ToBytes());
+  // Only the first record of each range is known to hold the route.
+  plan->Add(consent::Loss{
+      .kind = consent::kSkippedRecords,
+      .resource = request.name(),
+      .count = count,
+      .description = Concat("makes route ", route.name, " never copy ",
+                            count > request.ranges_size() ? "up to " : "",
+                            consent::Counted(count, "record"), " of ", route.source)});
+  return Settle(routes, request.request_id(), *plan);
+}
+
 using ChangeField = ChangeRouteRequest::Existing* (ChangeRouteRequest::*)();
 
 template <class Response, class Request>
@@ -194,7 +248,14 @@ Call<Response> ChangeExisting(RouteDirectory routes, host::Caller caller, Reques
   ChangeRouteRequest::Existing& existing = *(change.*field)();
   existing.set_name(*name);
   if (route) existing.set_created_in(route->created_in.value());
-  co_return co_await Submit<Response>(routes, request, std::move(change));
+  Response response;
+  if constexpr (requires { response.effect(); }) {
+    Answer<v1::Effect> effect;
+    if (route) effect = co_await PlanDeletion(routes, request, *route);
+    if (!effect) co_return std::unexpected(effect.error());
+    *response.mutable_effect() = *effect;
+  }
+  co_return co_await Submit(routes, request, std::move(change), std::move(response));
 }
 
 }  // namespace
@@ -267,7 +328,11 @@ Call<v1::SkipRouteRecordsResponse> SkipRouteRecords(RouteDirectory routes, host:
     if (!skip) co_return std::unexpected(skip.error());
     *change.add_skips() = metadata::ToRecord(*skip);
   }
-  co_return co_await Submit<v1::SkipRouteRecordsResponse>(routes, request, std::move(change));
+  const auto effect = PlanSkip(routes, request, *found, source);
+  if (!effect) co_return std::unexpected(effect.error());
+  v1::SkipRouteRecordsResponse response;
+  *response.mutable_effect() = *effect;
+  co_return co_await Submit(routes, request, std::move(change), std::move(response));
 }
 
 Call<v1::SetRouteOwnerResponse> SetRouteOwner(RouteDirectory routes, host::Caller caller,

@@ -3,6 +3,8 @@
 #include <string>
 #include <utility>
 
+#include "common/base/concat.h"
+#include "common/consent/plan.h"
 #include "storage/features/schemas/admin/schema_service.h"
 #include "storage/features/schemas/admin/steps.h"
 #include "storage/features/schemas/core/queries.h"
@@ -32,6 +34,35 @@ Outcome<void> AuthorizeUpdate(const SubjectAccess& access,
                    : access.Authorize(Operation::kAlterConfigs, request.subject());
 }
 
+std::string Listed(const google::protobuf::RepeatedField<int32_t>& numbers) {
+  std::string text;
+  for (const int32_t number : numbers) text += Concat(text.empty() ? "" : ",", number);
+  return text;
+}
+
+Answer<v1::Effect> EffectOf(const v1::DeleteSchemasRequest& request, const Command& command,
+                            const v1::DeleteSchemasResponse& planned) {
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) return std::unexpected(plan.error());
+  for (const auto& [version, id] : command.deletion().ids())
+    plan->Bind(Concat("version ", version), id);
+  for (const int32_t id : planned.destroyed_ids()) plan->Bind(Concat("id ", id), 0);
+  std::string description =
+      Concat(request.permanent() ? "permanently deletes" : "soft-deletes", " the versions ",
+             Listed(planned.versions()), " of ", request.subject());
+  if (!planned.destroyed_ids().empty()) {
+    description += ", and destroys the ids " + Listed(planned.destroyed_ids()) +
+                   ", so records that carry one of them can no longer be decoded";
+  } else if (request.permanent()) {
+    description += ", and destroys no id, because other versions have the same schemas";
+  }
+  plan->Add(consent::Loss{.kind = consent::kSchemas,
+                          .resource = "subjects/" + request.subject(),
+                          .count = planned.versions_size(),
+                          .description = std::move(description)});
+  return plan->Settle();
+}
+
 }  // namespace
 
 Call<v1::DeleteSchemasResponse> DeleteSchemas(Registry* registry, host::Caller caller,
@@ -53,6 +84,13 @@ Call<v1::DeleteSchemasResponse> DeleteSchemas(Registry* registry, host::Caller c
   *response.mutable_destroyed_ids() = result->destroyed_ids();
   for (const auto& [version, id] : command->deletion().ids()) response.add_versions(version);
   std::ranges::sort(*response.mutable_versions());
+  const auto effect = EffectOf(request, *command, response);
+  if (!effect) {
+    const bool has_changed = effect.error().code == ErrorCode::kConsentRequired;
+    co_return Reject(has_changed ? Code::kConsentRequired : Code::kBadRequest,
+                     effect.error().message);
+  }
+  *response.mutable_effect() = *effect;
   if (request.validate_only()) co_return response;
   result = co_await registry->Submit(*command, WriteDeadline(*registry));
   if (!result) co_return std::unexpected(result.error());

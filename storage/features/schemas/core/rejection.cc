@@ -20,6 +20,8 @@ ErrorCode ErrorCodeOf(Code code) {
     case kNotPermitted:
     case kStillReferenced:
       return ErrorCode::kOperationNotAttempted;
+    case kConsentRequired:
+      return ErrorCode::kConsentRequired;
     case kThrottled:
       return ErrorCode::kThrottlingQuotaExceeded;
     case kTimeout:

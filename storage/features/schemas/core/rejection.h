@@ -37,6 +37,8 @@ enum class Code : uint16_t {
   kNoSubjectConfig = 40408,
   kNoSubjectMode = 40409,
   kIncompatible = 40901,
+  // Only the admin API has this one.
+  kConsentRequired = 40999,
   kInvalidSchema = 42201,
   kInvalidVersion = 42202,
   kInvalidCompatibility = 42203,

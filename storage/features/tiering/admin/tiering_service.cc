@@ -12,6 +12,8 @@
 #include <vector>
 
 #include "common/access/grpc/rules/requirement.h"
+#include "common/base/concat.h"
+#include "common/consent/plan.h"
 #include "common/edge/serve.h"
 #include "proto/admin/tiering.pb.h"
 #include "proto/node/node_tiering.pb.h"
@@ -43,10 +45,10 @@ Answer<void> CheckDiscardRequest(const admin::v1::DiscardLostRecordsRequest& req
   if (!request.name().starts_with(kTopicNamePrefix)) {
     return Refuse(ErrorCode::kInvalidRequest, "name must be \"topics/{topic}\"");
   }
-  if (request.ranges().empty() && !request.validate_only()) {
+  if (request.ranges().empty() && !request.validate_only() && request.consent_token().empty()) {
     return Refuse(
         ErrorCode::kInvalidRequest,
-        "ranges is empty: call with validate_only first, and pass the ranges that it lists");
+        "ranges is empty: call with validate_only first, and pass its token or its ranges");
   }
   for (const admin::v1::LostRecords& range : request.ranges()) {
     if (range.start_offset() >= 0 && range.start_offset() < range.end_offset()) continue;
@@ -72,6 +74,32 @@ std::map<PartitionId, node::v1::RepairRequest> RepairRequestsOf(
   }
   std::erase_if(repairs, [](const auto& each) { return each.second.discarded().empty(); });
   return repairs;
+}
+
+// The token stands for the ranges, which a caller may send as well.
+Answer<admin::v1::Effect> EffectOfDiscard(admin::v1::DiscardLostRecordsRequest request,
+                                          const TopicId& topic,
+                                          const admin::v1::DiscardLostRecordsResponse& lost) {
+  request.clear_ranges();
+  auto plan = consent::Plan::For(request, consent::Destroys::kByName);
+  if (!plan) return std::unexpected(plan.error());
+  plan->Bind("topic", topic.ToBytes());
+  if (lost.ranges().empty()) return plan->Settle();
+  for (const admin::v1::LostRecords& range : lost.ranges()) {
+    plan->Bind(Concat(range.partition(), '@', range.start_offset()), range.end_offset());
+  }
+  plan->Add(consent::Loss{
+      .kind = consent::kRecords,
+      .resource = request.name(),
+      .count = lost.record_count(),
+      .description = Concat("gives up at most ", consent::Counted(lost.record_count(), "record"),
+                            " of ", request.name().substr(kTopicNamePrefix.size()),
+                            ", which no available replica has")});
+  for (const int32_t node : lost.unavailable_nodes()) {
+    plan->Add(consent::Dependent{Concat("nodes/", node),
+                                 Concat("node ", node, " could not be asked, and may have them")});
+  }
+  return plan->Settle();
 }
 
 class Tiering {
@@ -157,9 +185,29 @@ class Tiering {
     CO_RETURN_IF_ERROR(CheckDiscardRequest(request));
     const auto topic = IdOfTopic(request.name().substr(kTopicNamePrefix.size()));
     if (!topic) co_return std::unexpected(topic.error());
+    // Without a token the request's ranges say what may go, so they need not be listed first.
+    const bool has_token = !request.validate_only() && !request.consent_token().empty();
+    admin::v1::DiscardLostRecordsRequest first = request;
+    if (has_token) first.set_validate_only(true);
+    auto response = co_await Repair(*topic, first);
+    if (!response) co_return response;
+    const auto effect = EffectOfDiscard(request, *topic, *response);
+    if (!effect) co_return std::unexpected(effect.error());
+    if (has_token) {
+      if (request.ranges().empty()) *request.mutable_ranges() = response->ranges();
+      response = co_await Repair(*topic, request);
+    }
+    if (response) *response->mutable_effect() = *effect;
+    co_return response;
+  }
+
+ private:
+  // Lists the lost records, or gives up the request's ranges.
+  host::Task<Answer<admin::v1::DiscardLostRecordsResponse>> Repair(
+      TopicId topic, admin::v1::DiscardLostRecordsRequest request) {
     admin::v1::DiscardLostRecordsResponse response;
     std::set<int32_t> unavailable;
-    for (const auto& [id, repair] : RepairRequestsOf(core_.image(), *topic, request)) {
+    for (const auto& [id, repair] : RepairRequestsOf(core_.image(), topic, request)) {
       const auto repaired = co_await core_.peers->Ask(
           core_.peers->LeaderOf(id), node::v1::NodeTiering::kRepair, repair, kDiscardTimeout);
       if (!repaired) co_return std::unexpected(repaired.error());
@@ -175,7 +223,6 @@ class Tiering {
     co_return response;
   }
 
- private:
   static std::unexpected<Refusal> NoMaintenance() {
     return Refuse(ErrorCode::kOperationNotAttempted,
                   "no node maintains a bucket that this cluster owns; weir bucket status shows "

@@ -95,7 +95,10 @@ void SharePartition::SetLogStart(Offset log_start) {
 }
 
 int64_t SharePartition::Purge(Offset end) {
-  const int64_t unfinished = runs_.count() + std::max<int64_t>(0, end - frontier_);
+  int64_t unfinished = runs_.count() + std::max<int64_t>(0, end - frontier_);
+  for (auto later = runs_.Find(end); later; later = runs_.Find(later->end)) {
+    unfinished -= later->size();
+  }
   purged_to_ = std::max(purged_to_, end);
   swept_to_ = Offset(0);
   SkipTo(end);
