@@ -293,7 +293,6 @@ class ClusterReader {
         const auto pattern = NormalPattern(std::string_view(rule.pattern()));
         object.rules.push_back(RuleOf(rule.target(), pattern ? *pattern : Json(rule.pattern())));
       }
-      if (route.unknown_partition_count() == 0) state_.route_lags[object.id.name] = route.lag();
     }
   }
 

@@ -16,7 +16,8 @@
 #include "cli/manifest/side_by_side.h"
 #include "cli/security/security_change.h"
 #include "common/api/changes.h"
-#include "common/consent/hazards.h"
+#include "common/consent/effect_field.h"
+#include "common/consent/plan.h"
 #include "common/host/sleep.h"
 #include "proto/admin/operations.pb.h"
 
@@ -63,25 +64,16 @@ void ShowReplicationWarnings(const Empty& response) {
     std::cerr << "weir: warning: " << warning << '\n';
 }
 
-// It is empty for a method that cannot destroy.
 admin::Effect EffectIn(const std::string& method, const Empty& response) {
-  admin::Effect effect;
-  const auto* field =
-      api::FindMethod("/weir.admin.v1." + method)->output_type()->FindFieldByName("effect");
-  const auto& fields = Empty::GetReflection()->GetUnknownFields(response);
-  for (int i = 0; field != nullptr && i < fields.field_count(); ++i) {
-    if (fields.field(i).number() != field->number()) continue;
-    effect.ParseFromString(fields.field(i).length_delimited());
-  }
-  return effect;
+  return consent::EffectIn(*api::FindMethod("/weir.admin.v1." + method), response);
 }
 
 void NoteEffect(const admin::Effect& effect, Batch batch) {
   Change& first = batch.front();
   first.consent_token = effect.consent_token();
   for (const auto& loss : effect.losses()) {
-    // An earlier manifest brings rights back.
-    if (loss.kind() == consent::kAccess || first.foreseen.contains(loss.resource())) continue;
+    // An earlier manifest brings ACLs back.
+    if (loss.resource() == consent::kAcls || first.foreseen.contains(loss.resource())) continue;
     const auto owner = std::ranges::find_if(
         batch, [&](const Change& each) { return "topics/" + each.id.name == loss.resource(); });
     (owner == batch.end() ? first : *owner).losses.push_back(loss.description());

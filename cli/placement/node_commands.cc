@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/output/progress_bar.h"
@@ -99,36 +100,42 @@ int ShowStatus(const Common& common, const NodeOptions& options) {
 }
 
 template <class Request, class Response>
-host::Task<int> ChangeDuty(Cluster& cluster, Common common, NodeOptions options,
-                           std::string method) {
+host::Task<int> EmptyNode(Cluster& cluster, Common common, NodeOptions options, std::string method,
+                          Question question) {
   Request request;
   request.set_name(options.name());
   if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
-  request.set_validate_only(common.dry_run);
-  auto answer = co_await AskToChange<Response>(cluster, method, request);
-  if (!answer) co_return Complain(answer.error());
+  const auto [declined, begun] =
+      co_await AskWithConsent<Response>(cluster, common, method, request, question);
+  if (declined) co_return *declined;
+  if (!begun) co_return Complain(begun.error());
   if (common.dry_run) co_return ShowStatus(common, options);
-  std::string operation;
-  if constexpr (requires { answer->operation(); }) operation = answer->operation();
-  co_return co_await ShowEmptying(cluster, common, options, operation);
+  co_return co_await ShowEmptying(cluster, common, options, begun->operation());
 }
 
 host::Task<int> Drain(Cluster& cluster, Common common, NodeOptions options) {
-  return ChangeDuty<admin::DrainNodeRequest, admin::DrainNodeResponse>(cluster, common, options,
-                                                                       "Nodes/DrainNode");
+  return EmptyNode<admin::DrainNodeRequest, admin::DrainNodeResponse>(
+      cluster, common, options, "Nodes/DrainNode", {"Drain it?", Asks::kIfRequired});
 }
 
 host::Task<int> Undrain(Cluster& cluster, Common common, NodeOptions options) {
-  return ChangeDuty<admin::UndrainNodeRequest, admin::UndrainNodeResponse>(cluster, common, options,
-                                                                           "Nodes/UndrainNode");
+  admin::UndrainNodeRequest request;
+  request.set_name(options.name());
+  if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
+  request.set_validate_only(common.dry_run);
+  const auto answer =
+      co_await AskToChange<admin::UndrainNodeResponse>(cluster, "Nodes/UndrainNode", request);
+  if (!answer) co_return Complain(answer.error());
+  if (common.dry_run) co_return ShowStatus(common, options);
+  co_return co_await ShowEmptying(cluster, common, options, "");
 }
 
 host::Task<int> Decommission(Cluster& cluster, Common common, NodeOptions options) {
   const std::string number = std::to_string(options.node);
-  int code = ConfirmedIfAttended(common, "Move all replicas off node " + number + ", permanently?");
-  if (code != kOk) co_return code;
-  code = co_await ChangeDuty<admin::DecommissionNodeRequest, admin::DecommissionNodeResponse>(
-      cluster, common, options, "Nodes/DecommissionNode");
+  const int code =
+      co_await EmptyNode<admin::DecommissionNodeRequest, admin::DecommissionNodeResponse>(
+          cluster, common, options, "Nodes/DecommissionNode",
+          {"Move all replicas off node " + number + ", permanently?", Asks::kIfAttended});
   if (code == kOk && !common.dry_run) {
     std::cerr << "Once it is empty, stop its process, and remove it with: weir node remove "
               << number << std::endl;

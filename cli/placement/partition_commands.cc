@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
 #include "cli/output/progress_bar.h"
@@ -94,8 +95,9 @@ host::Task<int> WaitForMoves(Cluster& cluster, std::vector<MoveWord> moves, int 
 }
 
 host::Task<int> Reassign(Cluster& cluster, Common common, ReassignOptions options) {
+  using Response = admin::ReassignPartitionsResponse;
   admin::ReassignPartitionsRequest request;
-  request.set_validate_only(common.dry_run);
+  request.set_validate_only(true);
   std::vector<MoveWord> moves;
   for (const std::string& word : options.moves) {
     auto move = ParseMove(word);
@@ -105,6 +107,13 @@ host::Task<int> Reassign(Cluster& cluster, Common common, ReassignOptions option
     for (int32_t node : move->nodes) added->add_replicas(node);
     moves.push_back(*std::move(move));
   }
+  const auto call = CallerOf<Response>(cluster, "Partitions/ReassignPartitions");
+  auto answer = co_await call(request);
+  if (!answer) co_return Complain(answer.error());
+  const Question question{"Reassign these partitions?", Asks::kIfRequired};
+  if (const int code = AskForConsent(common, {&answer->effect(), 1}, question); code != kOk) {
+    co_return code;
+  }
   const bool is_throttled = !options.throttle.empty() && !common.dry_run;
   if (is_throttled) {
     auto rate = ParseBytes(options.throttle);
@@ -112,9 +121,13 @@ host::Task<int> Reassign(Cluster& cluster, Common common, ReassignOptions option
     auto throttled = co_await Throttle(cluster, moves, *rate);
     if (!throttled) co_return Complain(throttled.error());
   }
-  auto answer = co_await AskToChange<admin::ReassignPartitionsResponse>(
-      cluster, "Partitions/ReassignPartitions", request);
-  if (!answer) co_return Complain(answer.error());
+  if (!common.dry_run) {
+    const auto [declined, begun] =
+        co_await ConfirmEffect<Response>(common, call, request, answer->effect(), question);
+    if (declined) co_return *declined;
+    if (!begun) co_return Complain(begun.error());
+    answer = begun;
+  }
   Listing listing({"partition", "status", "replicas", "operation"});
   for (const auto& move : request.moves()) {
     listing.Add({ShortName(move.name()), StatusOf(common), ListOf(move.replicas()),
@@ -186,9 +199,10 @@ host::Task<int> Elect(Cluster& cluster, Common common, ElectOptions options) {
       request.add_names((*names)[i]);
     }
     if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
-    request.set_validate_only(common.dry_run);
-    auto answer = co_await AskToChange<admin::ElectLeadersResponse>(
-        cluster, "Partitions/ElectLeaders", request);
+    const auto [declined, answer] = co_await AskWithConsent<admin::ElectLeadersResponse>(
+        cluster, common, "Partitions/ElectLeaders", request,
+        {"Lose these records permanently?", Asks::kIfAnyLoss});
+    if (declined) co_return *declined;
     if (!answer) co_return Complain(answer.error());
     for (const auto& result : answer->results()) {
       bool is_done = result.reason().empty();
@@ -282,6 +296,7 @@ void AddReassign(CLI::App* noun, Invocation& invocation) {
       "  weir partition reassign orders/0=1,2,3\n"
       "  weir partition reassign orders/0=4,2,3 orders/1=2,3,4 --wait 600 --throttle 20MB");
   AddFormat(reassign, invocation);
+  AddYes(reassign, invocation);
   OnCluster(reassign, invocation, [options](Cluster& cluster, Common common) {
     return Reassign(cluster, common, *options);
   });
@@ -304,19 +319,8 @@ void AddElect(CLI::App* noun, Invocation& invocation) {
       "  weir partition elect orders/0 orders/3\n"
       "  weir partition elect orders/0 --unclean");
   AddFormat(elect, invocation);
-  elect->callback([&invocation, options] {
-    invocation.run = [&invocation, options] {
-      if (options->unclean) {
-        int code = Confirmed(invocation.common, "an unclean leader loses what it lacks",
-                             "Elect an out-of-sync replica, and permanently lose the acknowledged "
-                             "records that it lacks? If no node has a replica's disk mounted, that "
-                             "is every record outside the bucket.");
-        if (code != kOk) return code;
-      }
-      return RunOnCluster(invocation.common, [&](Cluster& cluster) {
-        return Elect(cluster, invocation.common, *options);
-      });
-    };
+  OnCluster(elect, invocation, [options](Cluster& cluster, Common common) {
+    return Elect(cluster, common, *options);
   });
 }
 

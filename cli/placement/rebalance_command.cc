@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 
+#include "cli/command/consent.h"
 #include "cli/command/topic_selection.h"
 #include "cli/placement/commands.h"
 #include "cli/placement/operations.h"
@@ -129,18 +130,19 @@ host::Task<int> PlanAndBegin(Cluster& cluster, Common common, Options options, s
   if (!planned) co_return Complain(planned.error());
   const v1::RebalancePlan& plan = planned->plan();
   if (!common.for_programs()) ShowPlan(common, plan, options.topic.empty());
+  const std::string question =
+      (options.topic.empty() ? "Rebalance" : "Change the replicas of " + options.topic) +
+      ", and copy " + FormatBytes(plan.copy_bytes()) + "?";
+  const Asks asks = plan.move_count() == 0 ? Asks::kIfRequired : Asks::kIfAttended;
+  const int consent = AskForConsent(common, {&planned->effect(), 1}, {question, asks});
+  if (consent != kOk) co_return consent;
   if (common.dry_run || plan.move_count() == 0) {
     if (common.for_programs()) PrintObject(common, ResultOf(common, *planned));
     co_return kOk;
   }
-  const std::string question =
-      (options.topic.empty() ? "Rebalance" : "Change the replicas of " + options.topic) +
-      ", and copy " + FormatBytes(plan.copy_bytes()) + "?";
-  const bool removes = !options.topic.empty() && plan.move_count() > plan.copy_count();
-  const int consent =
-      removes ? Confirmed(common, "replicas of " + options.topic + " would be deleted", question)
-              : ConfirmedIfAttended(common, question);
-  if (consent != kOk) co_return consent;
+  if constexpr (requires { request.consent_token(); }) {
+    request.set_consent_token(planned->effect().consent_token());
+  }
   request.set_validate_only(false);
   // Partitions have grown since, and the plan may be a little different.
   request.set_max_copy_bytes(plan.copy_bytes() + plan.copy_bytes() / 4 + (int64_t{1} << 30));

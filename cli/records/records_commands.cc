@@ -6,6 +6,7 @@
 #include <optional>
 #include <variant>
 
+#include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/topic_selection.h"
 #include "cli/records/commands.h"
@@ -17,8 +18,6 @@ namespace weir::cli {
 namespace {
 
 namespace logs = weir::log::v1;
-
-constexpr const char* kUncounted = "an unknown number of records";
 
 struct OffsetsOptions {
   std::string topic;
@@ -89,110 +88,32 @@ struct DeleteOptions {
   std::string before;
 };
 
-// Where the log would begin.
-host::Task<client::Outcome<int64_t>> Foresee(Cluster& cluster, std::string topic, int32_t partition,
-                                             int64_t before) {
-  weir::admin::v1::TrimRecordsRequest request;
-  request.set_name("topics/" + topic);
-  request.add_partitions(partition);
-  request.set_end(true);
-  request.set_validate_only(true);
-  const auto allowed =
-      co_await Ask<weir::admin::v1::TrimRecordsResponse>(cluster, "Records/TrimRecords", request);
-  if (!allowed) co_return std::unexpected(allowed.error());
-  const auto bounds = co_await AskLeader<logs::OffsetsResponse>(cluster, topic, partition,
-                                                                "Offsets", logs::OffsetsRequest());
-  if (!bounds) co_return std::unexpected(bounds.error());
-  const int64_t end = bounds->high_watermark();
-  if (before <= end) co_return before < 0 ? end : std::max(before, bounds->log_start());
-  co_return std::unexpected(client::Failure{.message = "partition " + std::to_string(partition) +
-                                                       " ends at " + std::to_string(end) +
-                                                       ": name no later offset, or write end"});
-}
-
-// Where it begins afterwards.
-host::Task<client::Outcome<int64_t>> Trim(Cluster& cluster, std::string topic, int32_t partition,
-                                          int64_t before) {
-  logs::DeleteRecordsRequest request;
-  request.set_before(before);
-  request.set_timeout_ms(
-      static_cast<int32_t>(cluster.patience.overall / std::chrono::milliseconds(1)));
-  const auto deleted = co_await AskLeader<logs::DeleteRecordsResponse>(cluster, topic, partition,
-                                                                       "DeleteRecords", request);
-  if (!deleted) co_return std::unexpected(deleted.error());
-  co_return deleted->log_start();
-}
-
 // An offset, where -1 is the high watermark, or a time.
 using TrimPoint = std::variant<int64_t, WallTime>;
 
-host::Task<client::Outcome<int64_t>> OffsetAt(Cluster& cluster, std::string topic,
-                                              int32_t partition, TrimPoint point) {
-  if (const auto* offset = std::get_if<int64_t>(&point)) co_return *offset;
-  // Asked first, so that records which arrive during the lookup stay.
-  const auto bounds = co_await AskLeader<logs::OffsetsResponse>(cluster, topic, partition,
-                                                                "Offsets", logs::OffsetsRequest());
-  if (!bounds) co_return std::unexpected(bounds.error());
-  logs::OffsetForTimeRequest request;
-  request.set_timestamp_ms(std::get<WallTime>(point).ms);
-  const auto found = co_await AskLeader<logs::OffsetForTimeResponse>(cluster, topic, partition,
-                                                                     "OffsetForTime", request);
-  if (!found) co_return std::unexpected(found.error());
-  co_return found->offset() < 0 ? bounds->high_watermark() : found->offset();
-}
-
-// Offsets are counted, and some belong to transaction markers or to records that compaction
-// removed.
-host::Task<std::string> CountBefore(Cluster& cluster, std::string topic,
-                                    std::vector<int32_t> partitions, TrimPoint before) {
-  int64_t count = 0;
-  for (const int32_t partition : partitions) {
-    const auto bounds = co_await AskLeader<logs::OffsetsResponse>(
-        cluster, topic, partition, "Offsets", logs::OffsetsRequest());
-    if (!bounds) co_return kUncounted;
-    const auto end = co_await OffsetAt(cluster, topic, partition, before);
-    if (!end) co_return kUncounted;
-    const int64_t last =
-        *end < 0 ? bounds->high_watermark() : std::min(*end, bounds->high_watermark());
-    count += std::max<int64_t>(last - bounds->log_start(), 0);
-  }
-  co_return "up to " + std::to_string(count) + (count == 1 ? " record" : " records");
-}
-
-host::Task<int> ConfirmTrim(Cluster& cluster, Common common, DeleteOptions options,
-                            TrimPoint before) {
-  if (common.yes || common.dry_run) co_return kOk;
-  const std::string records =
-      co_await CountBefore(cluster, options.topic, options.partitions, before);
-  const std::string loss = records + " of " + options.topic + " before " + options.before;
-  co_return Confirmed(common, "this deletes " + loss + ", which do not come back",
-                      "Delete " + loss + "?");
-}
-
 host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, TrimPoint before) {
-  if (options.partitions.empty()) {
-    const auto topic = co_await LocateTopic(cluster, options.topic);
-    if (!topic) co_return co_await ComplainOfTopic(cluster, options.topic, topic.error());
-    for (const auto& each : topic->partitions()) options.partitions.push_back(each.partition());
+  weir::admin::v1::TrimRecordsRequest request;
+  request.set_name("topics/" + options.topic);
+  request.mutable_partitions()->Add(options.partitions.begin(), options.partitions.end());
+  if (const auto* time = std::get_if<WallTime>(&before)) {
+    request.set_timestamp_ms(time->ms);
+  } else if (std::get<int64_t>(before) < 0) {
+    request.set_end(true);
+  } else {
+    request.set_offset(std::get<int64_t>(before));
   }
-  if (const int answer = co_await ConfirmTrim(cluster, common, options, before); answer != kOk) {
-    co_return answer;
-  }
+  const auto [declined, trimmed] = co_await AskWithConsent<weir::admin::v1::TrimRecordsResponse>(
+      cluster, common, "Records/TrimRecords", request,
+      {"Delete the records of " + options.topic + " before " + options.before + "?",
+       Asks::kAlways});
+  if (declined) co_return *declined;
+  if (!trimmed) co_return co_await ComplainOfTopic(cluster, options.topic, trimmed.error());
   Listing listing({"topic", "partition", "status", "log_start"});
-  int code = kOk;
-  for (int32_t partition : options.partitions) {
-    auto start = co_await OffsetAt(cluster, options.topic, partition, before);
-    if (start) {
-      start = co_await (common.dry_run ? Foresee : Trim)(cluster, options.topic, partition, *start);
-    }
-    if (start) {
-      listing.Add({options.topic, partition, StatusOf(common), *start});
-    } else {
-      code = co_await ComplainOfTopic(cluster, options.topic, start.error());
-    }
+  for (const auto& each : trimmed->partitions()) {
+    listing.Add({options.topic, each.partition(), StatusOf(common), each.new_log_start_offset()});
   }
-  if (listing.size() > 0) Print(common, listing);
-  co_return code;
+  Print(common, listing);
+  co_return kOk;
 }
 
 // "end": all that is committed.

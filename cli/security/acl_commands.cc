@@ -107,26 +107,20 @@ host::Task<int> ListAcls(Cluster& cluster, Common common, Filters filters) {
 }
 
 // A person is shown what the filters match. A script needs --yes only if that may be everything.
-host::Task<int> ConfirmDeletion(Cluster& cluster, Common common, Filters filters) {
-  if (!filters.front().has_principal() && !filters.front().has_resource_name()) {
-    co_return Confirmed(common, "this deletes ACLs of every principal on every resource",
-                        "Delete ACLs of every principal on every resource?");
-  }
-  if (common.yes || common.dry_run || !IsAttended()) co_return kOk;
-  const auto found = co_await FindAcls(cluster, std::move(filters));
-  if (!found) co_return Complain(found.error());
-  if (found->size() < 2) co_return kOk;
-  ListingOf(*found).PrintText(std::cerr, Terminal::Errors());
-  co_return ConfirmedIfAttended(common, "Delete these " + std::to_string(found->size()) + " ACLs?");
-}
-
 host::Task<int> DeleteAcls(Cluster& cluster, Common common, Filters filters) {
-  const int consent = co_await ConfirmDeletion(cluster, common, filters);
-  if (consent != kOk) co_return consent;
+  const bool is_broad = !filters.front().has_principal() && !filters.front().has_resource_name();
+  const auto show = [&](const admin::DeleteAclsResponse& preview) {
+    if (common.yes || !IsAttended() || preview.removed().empty()) return;
+    ListingOf(preview.removed()).PrintText(std::cerr, Terminal::Errors());
+  };
   admin::DeleteAclsRequest request;
   request.mutable_filters()->Add(filters.begin(), filters.end());
-  const auto deleted = co_await ChangeSecurity<admin::DeleteAclsResponse>(
-      cluster, common, "Acls/DeleteAcls", request);
+  const auto [declined, deleted] = co_await DeleteFromSecurity<admin::DeleteAclsResponse>(
+      cluster, common, "Acls/DeleteAcls", request,
+      is_broad ? Question{"Delete ACLs of every principal on every resource?", Asks::kAlways}
+               : Question{"Delete these ACLs?", Asks::kIfAttended},
+      show);
+  if (declined) co_return *declined;
   if (!deleted) co_return Complain(deleted.error());
   // Whoever revokes a right must not believe that it is gone.
   if (deleted->removed().empty()) {

@@ -60,13 +60,12 @@ host::Task<int> RemoveMembers(Cluster& cluster, Common common, RoleOptions optio
 }
 
 host::Task<int> DeleteRole(Cluster& cluster, Common common, RoleOptions options) {
-  const int consent =
-      ConfirmedIfAttended(common, "Delete the role " + options.name + " and its ACLs?");
-  if (consent != kOk) co_return consent;
   admin::DeleteRoleRequest request;
   request.set_name(options.resource_name());
-  const auto deleted = co_await ChangeSecurity<admin::DeleteRoleResponse>(
-      cluster, common, "Roles/DeleteRole", request);
+  const auto [declined, deleted] = co_await DeleteFromSecurity<admin::DeleteRoleResponse>(
+      cluster, common, "Roles/DeleteRole", request,
+      {"Delete the role " + options.name + " and its ACLs?", Asks::kIfAttended});
+  if (declined) co_return *declined;
   co_return deleted ? PrintRole(common, options, StatusOf(common)) : Complain(deleted.error());
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "cli/command/cluster.h"
+#include "cli/command/consent.h"
 
 namespace weir::cli {
 
@@ -24,6 +25,20 @@ host::Task<client::Outcome<Response>> ChangeSecurity(Cluster& cluster, Common co
   auto response = co_await AskToChange<Response>(cluster, std::move(method), std::move(request));
   if (response && !common.dry_run) co_await AwaitNodes(cluster, response->metadata_index());
   co_return response;
+}
+
+// The same for a deletion, whose effect is shown first.
+template <class Response, class Request>
+host::Task<Consented<Response>> DeleteFromSecurity(Cluster& cluster, Common common,
+                                                   std::string method, Request request,
+                                                   Question question,
+                                                   std::function<void(const Response&)> show = {}) {
+  auto deleted =
+      co_await AskWithConsent<Response>(cluster, common, method, request, question, show);
+  if (!deleted.declined && deleted.response && !common.dry_run) {
+    co_await AwaitNodes(cluster, deleted.response->metadata_index());
+  }
+  co_return deleted;
 }
 
 }  // namespace weir::cli

@@ -122,13 +122,12 @@ host::Task<int> RetirePassword(Cluster& cluster, Common common, UserOptions opti
 }
 
 host::Task<int> DeleteUser(Cluster& cluster, Common common, UserOptions options) {
-  const int consent = ConfirmedIfAttended(
-      common, "Delete the user " + options.name + ", and close its connections?");
-  if (consent != kOk) co_return consent;
   admin::DeleteUserRequest request;
   request.set_name(options.resource_name());
-  const auto deleted = co_await ChangeSecurity<admin::DeleteUserResponse>(
-      cluster, common, "Users/DeleteUser", request);
+  const auto [declined, deleted] = co_await DeleteFromSecurity<admin::DeleteUserResponse>(
+      cluster, common, "Users/DeleteUser", request,
+      {"Delete the user " + options.name + ", and close its connections?", Asks::kIfAttended});
+  if (declined) co_return *declined;
   if (!deleted) co_return Complain(deleted.error());
   PrintUser(common, options, StatusOf(common));
   if (!common.dry_run) {

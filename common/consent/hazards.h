@@ -30,6 +30,11 @@ inline constexpr std::array<std::string_view, 10> kHazardKeys = {
     "weir.durability",
 };
 
+// Those of them that decide which records a log keeps.
+inline constexpr std::array<std::string_view, 5> kRetentionKeys = {
+    "cleanup.policy", "delete.retention.ms", "min.compaction.lag.ms", kRetentionBytes,
+    kRetentionMs};
+
 // The value in effect of one of kHazardKeys.
 using SettingLookup = std::function<std::string(std::string_view key)>;
 

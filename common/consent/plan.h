@@ -30,6 +30,9 @@ inline constexpr const char* kAccess = "access";
 inline constexpr const char* kDurability = "durability";
 inline constexpr const char* kKeyOrder = "key_order";
 
+// The resource of the loss that the deletion of ACLs is.
+inline constexpr const char* kAcls = "acls";
+
 enum class Destroys : uint8_t {
   // The method's name says so, and a call without a token goes ahead.
   kByName,

@@ -76,6 +76,8 @@ struct UpdateQuota {
   security::QuotaEntity entity;
   security::QuotaValues set;
   std::set<security::QuotaType> remove;
+  // No limit in `set` may exist yet.
+  bool is_create_only = false;
 };
 
 struct CreateToken {

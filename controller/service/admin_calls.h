@@ -4,6 +4,7 @@
 // command, once its last part is decided. Outlives the methods that it makes. One strand.
 #pragma once
 
+#include <concepts>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -95,8 +96,8 @@ class AdminCalls {
   // Adds to the plan what the command does to tip().
   using Planner = std::function<void(const AdminCalls&, const host::Caller&, const decide::Command&,
                                      consent::Plan&)>;
-  // A change that can destroy: `Answer<decide::Command> command(caller, request)`. It is planned in
-  // the same turn in which it is decided, so nothing comes between the consent and the change.
+  // A change that can destroy: `Answer<decide::Command> command(request)`, or `(caller, request)`.
+  // It is planned in the turn in which it is decided, so nothing comes between consent and change.
   template <class Request, class Response, class Commanding>
   host::UnaryMethod ChangeWithConsent(
       consent::Destroys destroys, Commanding command, Planner planner,
@@ -104,7 +105,11 @@ class AdminCalls {
     return [=, this](const host::Caller& caller, Bytes bytes, host::Reply reply) {
       const auto effect = std::make_shared<admin::v1::Effect>();
       std::function commanding = [=](const Request& request, Commanded commanded) {
-        commanded(command(caller, request));
+        if constexpr (std::invocable<Commanding, const Request&>) {
+          commanded(command(request));
+        } else {
+          commanded(command(caller, request));
+        }
       };
       std::function responding = [=](const decide::Outcome& outcome) {
         Response out = response ? response(outcome) : Response();

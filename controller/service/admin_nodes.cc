@@ -6,6 +6,7 @@
 #include "common/metadata/records.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/names.h"
+#include "controller/service/placement_effects.h"
 
 namespace weir::service {
 namespace {
@@ -165,9 +166,13 @@ host::Methods NodeMethods(const AdminCalls* calls, const Health* health) {
       calls->Read([health](const Image& image, const admin::v1::GetNodeRequest& request) {
         return GetNode(image, request, health);
       });
-  methods[admin::v1::Nodes::kDrainNode] = calls->Change<admin::v1::DrainNodeResponse>(DrainNode);
+  methods[admin::v1::Nodes::kDrainNode] =
+      calls->ChangeWithConsent<admin::v1::DrainNodeRequest, admin::v1::DrainNodeResponse>(
+          consent::Destroys::kByName, DrainNode, PlanDrainNode);
   methods[admin::v1::Nodes::kDecommissionNode] =
-      calls->Change<admin::v1::DecommissionNodeResponse>(DecommissionNode);
+      calls->ChangeWithConsent<admin::v1::DecommissionNodeRequest,
+                               admin::v1::DecommissionNodeResponse>(
+          consent::Destroys::kByName, DecommissionNode, PlanDrainNode);
   methods[admin::v1::Nodes::kUndrainNode] =
       calls->Change<admin::v1::UndrainNodeResponse>(UndrainNode);
   methods[admin::v1::Nodes::kRemoveNode] = calls->Change<admin::v1::RemoveNodeResponse>(RemoveNode);

@@ -17,6 +17,7 @@
 #include "controller/service/admin_methods.h"
 #include "controller/service/admin_words.h"
 #include "controller/service/names.h"
+#include "controller/service/placement_effects.h"
 #include "controller/service/topic_effects.h"
 
 namespace weir::service {
@@ -364,13 +365,11 @@ host::Methods TopicMethods(const AdminCalls* calls, host::Random* random) {
       TopicCreated);
   methods[admin::v1::Topics::kDeleteTopic] =
       calls->ChangeWithConsent<admin::v1::DeleteTopicRequest, admin::v1::DeleteTopicResponse>(
-          consent::Destroys::kByName,
-          [](const host::Caller&, const auto& request) { return DeleteTopic(request); },
-          PlanDeleteTopic, TopicDeleted);
+          consent::Destroys::kByName, DeleteTopic, PlanDeleteTopic, TopicDeleted);
   methods[admin::v1::Topics::kAddPartitions] =
       calls->ChangeWithConsent<admin::v1::AddPartitionsRequest, admin::v1::AddPartitionsResponse>(
           consent::Destroys::kAsSideEffect,
-          [random](const host::Caller&, const auto& request) {
+          [random](const admin::v1::AddPartitionsRequest& request) {
             return AddPartitions(request, *random);
           },
           PlanAddPartitions, PartitionsAdded);
@@ -381,9 +380,13 @@ host::Methods PartitionMethods(const AdminCalls* calls) {
   host::Methods methods;
   methods[admin::v1::Partitions::kListPartitions] =
       FilteredListing(calls, admin::v1::Partitions::kListPartitions, ListPartitions);
-  methods[admin::v1::Partitions::kElectLeaders] = calls->Change(ElectLeaders, LeadersElected);
+  methods[admin::v1::Partitions::kElectLeaders] =
+      calls->ChangeWithConsent<admin::v1::ElectLeadersRequest, admin::v1::ElectLeadersResponse>(
+          consent::Destroys::kByName, ElectLeaders, PlanElectLeaders, LeadersElected);
   methods[admin::v1::Partitions::kReassignPartitions] =
-      calls->Change<admin::v1::ReassignPartitionsResponse>(ReassignPartitions);
+      calls->ChangeWithConsent<admin::v1::ReassignPartitionsRequest,
+                               admin::v1::ReassignPartitionsResponse>(
+          consent::Destroys::kAsSideEffect, ReassignPartitions, PlanReassign);
   methods[admin::v1::Partitions::kCancelReassignments] =
       calls->Change<admin::v1::CancelReassignmentsResponse>(CancelReassignments);
   return methods;

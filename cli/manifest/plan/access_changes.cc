@@ -86,9 +86,8 @@ void PruneUser(Planner& planner, const Object& live) {
   }
   admin::DeleteUserRequest request;
   request.set_name("users/" + live.id.name);
-  Change& change = planner.Add(Action::kDelete, live, Stage::kPrunedPrincipals, {},
-                               Call::Of("Users/DeleteUser", std::move(request)));
-  change.losses.push_back("destroys the password and delegation tokens of " + live.id.ToString());
+  planner.Add(Action::kDelete, live, Stage::kPrunedPrincipals, {},
+              Call::Of("Users/DeleteUser", std::move(request)));
 }
 
 void PlanRole(Planner& planner, const Object& object, const Object* live) {
@@ -131,10 +130,7 @@ void PruneRole(Planner& planner, const Object& live) {
   Change& change =
       planner.Add(Action::kDelete, live, Stage::kPrunedPrincipals, DiffValues(live.entries, {}),
                   Call::Of("Roles/DeleteRole", std::move(request)));
-  const Object* acls = planner.state.Find(of_acls);
-  if (acls == nullptr || planner.Deletes(of_acls)) return;
-  change.losses.push_back("destroys the ACLs of " + live.id.ToString() + " (" +
-                          std::to_string(acls->acls.size()) + ")");
+  if (planner.Deletes(of_acls)) change.foreseen.insert("roles/" + live.id.name);
 }
 
 void PlanAcl(Planner& planner, const Object& object, const Object* live) {

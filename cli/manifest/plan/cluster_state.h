@@ -51,8 +51,6 @@ struct ClusterState {
   Objects objects;
   // Without the internal ones.
   std::map<std::string, TopicState> topics;
-  // The offsets that each route has yet to read, where that is known.
-  std::map<std::string, int64_t> route_lags;
   Caller caller;
   std::string cluster_id;
   std::set<security::Acl> mirrored_acls;

@@ -8,7 +8,6 @@
 #include "cli/manifest/format/keys.h"
 #include "cli/manifest/format/mirror_fields.h"
 #include "cli/manifest/plan/planner.h"
-#include "common/consent/hazards.h"
 #include "common/security/identity.h"
 #include "common/text/nearest.h"
 #include "proto/admin/routes.pb.h"
@@ -145,23 +144,6 @@ Request ForMirror(const Object& mirror, const admin::MirrorSecrets& secrets) {
   return request;
 }
 
-std::vector<std::string> LossesOf(const Object& mirror, const Object& live) {
-  std::vector<std::string> losses;
-  const std::string records = "destroys records in the topics of " + mirror.id.ToString();
-  if (mirror.fields.contains("follow-deletions") && !live.fields.contains("follow-deletions")) {
-    losses.push_back(records + " that the source has deleted");
-  }
-  const Json excluded = mirror.Field("exclude-settings");
-  for (const Json& filter : live.Field("exclude-settings")) {
-    const std::string key = TextOf(filter);
-    const bool matters = key.contains('*') || std::ranges::count(consent::kHazardKeys,
-                                                                 key.substr(key.find(':') + 1)) > 0;
-    if (!matters || std::find(excluded.begin(), excluded.end(), filter) != excluded.end()) continue;
-    losses.push_back(records + " that the source's " + key + " does not keep");
-  }
-  return losses;
-}
-
 }  // namespace
 
 std::map<std::string, int> TopicsOf(const Object& route) {
@@ -187,18 +169,12 @@ void PlanRoute(Planner& planner, const Object& object, const Object* live) {
 void PruneRoute(Planner& planner, const Object& live) {
   admin::DeleteRouteRequest request;
   request.set_name("routes/" + live.id.name);
-  const auto lag = planner.state.route_lags.find(live.id.name);
-  const std::string behind = lag == planner.state.route_lags.end()
-                                 ? "an unknown lag"
-                                 : "a lag of " + std::to_string(lag->second);
   const bool is_replaced = std::ranges::any_of(planner.wanted, [&](const auto& each) {
     return each.first.kind == Kind::kRoute && !planner.state.objects.contains(each.first) &&
            each.second.Text("source") == live.Text("source");
   });
-  Change& change = planner.Add(Action::kDelete, live,
-                               is_replaced ? Stage::kPrunedRoutes : Stage::kUnreplacedRoutes, {},
-                               Call::Of("Routes/DeleteRoute", std::move(request)));
-  change.losses.push_back("destroys the position of " + live.id.ToString() + ", with " + behind);
+  planner.Add(Action::kDelete, live, is_replaced ? Stage::kPrunedRoutes : Stage::kUnreplacedRoutes,
+              {}, Call::Of("Routes/DeleteRoute", std::move(request)));
 }
 
 void PlanMirror(Planner& planner, const Object& object, const Object* live) {
@@ -219,15 +195,13 @@ void PlanMirror(Planner& planner, const Object& object, const Object* live) {
   Change& change = planner.Add(is_new ? Action::kCreate : Action::kUpdate, object,
                                Stage::kGroupsAndMirrors, std::move(differences), std::move(call));
   change.can_be_validated = has_secrets;
-  if (!is_new) change.losses = LossesOf(object, *live);
 }
 
 void PruneMirror(Planner& planner, const Object& live) {
   admin::DeleteMirrorRequest request;
   request.set_name("mirrors/" + live.id.name);
-  Change& change = planner.Add(Action::kDelete, live, Stage::kPrunedMirrors, {},
-                               Call::Of("Mirrors/DeleteMirror", std::move(request)));
-  change.losses.push_back("destroys " + live.id.ToString() + " and its secrets; its topics stay");
+  planner.Add(Action::kDelete, live, Stage::kPrunedMirrors, {},
+              Call::Of("Mirrors/DeleteMirror", std::move(request)));
 }
 
 void CheckTopicsInUse(Planner& planner) {

@@ -69,13 +69,9 @@ void PlanReplicas(Planner& planner, const Object& object, const Object& live) {
   auto& topic = *request.add_topics();
   topic.set_name("topics/" + object.id.name);
   topic.set_replication_factor(count);
-  Change& change = planner.Add(Action::kUpdate, object, Stage::kReplicas,
-                               {Difference{"replicas", before, count, place.line}},
-                               Call::Of("Operations/ChangeReplication", std::move(request)));
-  if (count >= present) return;
-  change.losses.push_back("destroys " + std::to_string(present - count) + " of the " +
-                          std::to_string(present) + " replicas of each partition of " +
-                          object.id.name);
+  planner.Add(Action::kUpdate, object, Stage::kReplicas,
+              {Difference{"replicas", before, count, place.line}},
+              Call::Of("Operations/ChangeReplication", std::move(request)));
 }
 
 bool IsHazardKey(const std::string& key) {

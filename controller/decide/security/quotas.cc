@@ -15,6 +15,10 @@ Answer<Outcome> AddChange(Draft& draft, const UpdateQuota& change) {
   for (const security::QuotaType type : change.remove) values.erase(type);
   for (const auto& [type, value] : change.set) {
     RETURN_IF_ERROR(security::ValidateQuotaValue(type, value));
+    if (change.is_create_only && before.contains(type)) {
+      return Refuse(ErrorCode::kDuplicateResource,
+                    "a quota for " + std::string(NameOf(type)) + " exists already: edit that one");
+    }
     values[type] = value;
   }
   if (values == before) return Decided{};

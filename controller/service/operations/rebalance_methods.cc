@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/consent/replica_loss.h"
 #include "common/host/sleep.h"
 #include "common/metadata/placement.h"
 #include "controller/decide/limits.h"
@@ -77,6 +78,28 @@ std::string DescriptionOf(const ChangeReplicationRequest& request) {
          std::to_string(request.topics(0).replication_factor());
 }
 
+Answer<admin::v1::Effect> EffectOf(const metadata::Image& /*image*/,
+                                   const RebalanceRequest& /*request*/) {
+  return {};
+}
+
+Answer<admin::v1::Effect> EffectOf(const metadata::Image& image, ChangeReplicationRequest request) {
+  const auto goal = GoalIn(image, request);
+  RETURN_IF_ERROR(goal);
+  // A caller derives this limit from the preview.
+  request.clear_max_copy_bytes();
+  auto plan = consent::Plan::For(request, consent::Destroys::kAsSideEffect);
+  RETURN_IF_ERROR(plan);
+  for (const auto& [topic, wanted] : goal->replication_factors) {
+    consent::ReplicaLoss loss;
+    image.ForEachPartition(topic, [&](const PartitionId&, const metadata::Partition& partition) {
+      loss.Count(partition, wanted);
+    });
+    loss.AddTo(*plan, *image.topics.Find(topic));
+  }
+  return plan->Settle();
+}
+
 // All but the plan.
 template <class Request>
 Answer<decide::StartRebalance> StartIn(const Request& request) {
@@ -121,8 +144,12 @@ class Rebalances {
                            " bytes, and " + std::to_string(request.max_copy_bytes()) +
                            " were approved: look at it again");
     }
+    const auto effect = EffectOf(calls_->image(), request);
+    CO_RETURN_IF_ERROR(effect);
     auto response = co_await Start(*std::move(start), std::move(proposal->moves));
-    if (response) *response->mutable_plan() = std::move(proposal->plan);
+    CO_RETURN_IF_ERROR(response);
+    *response->mutable_plan() = std::move(proposal->plan);
+    *response->mutable_effect() = *effect;
     co_return response;
   }
 

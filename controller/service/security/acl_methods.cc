@@ -10,6 +10,7 @@
 #include "common/security/admin/messages.h"
 #include "common/security/admin/names.h"
 #include "common/security/authorizer.h"
+#include "controller/service/security/effects.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/mirrored.h"
 #include "controller/service/security/name_checks.h"
@@ -155,11 +156,13 @@ host::Methods AclMethods(const AdminCalls* calls) {
       calls->Change<v1::CreateAclsResponse>([calls](const v1::CreateAclsRequest& request) {
         return CreateAclsCommand(calls->security().access, calls->image(), request);
       });
-  methods[admin::v1::Acls::kDeleteAcls] = calls->Change(
-      [calls](const v1::DeleteAclsRequest& request) {
-        return DeleteAclsCommand(calls->security().access, request);
-      },
-      RemovedAcls);
+  methods[admin::v1::Acls::kDeleteAcls] =
+      calls->ChangeWithConsent<v1::DeleteAclsRequest, v1::DeleteAclsResponse>(
+          consent::Destroys::kByName,
+          [calls](const v1::DeleteAclsRequest& request) {
+            return DeleteAclsCommand(calls->security().access, request);
+          },
+          PlanDeleteAcls, RemovedAcls);
   methods[admin::v1::Acls::kListAcls] =
       calls->Read([calls](const metadata::Image& image, const v1::ListAclsRequest& request) {
         return ListAcls(calls->security().access, image, request);

@@ -29,7 +29,7 @@ Answer<decide::Command> UpdateQuotaCommand(const metadata::Image& image,
   RETURN_IF_ERROR(CheckNames(image.security, request));
   auto entity = security::FromMessage(request.entity());
   if (!entity) return std::unexpected(entity.error());
-  decide::UpdateQuota change{.entity = *std::move(entity)};
+  decide::UpdateQuota change{.entity = *std::move(entity), .is_create_only = request.create_only()};
   for (const v1::QuotaValue& value : request.set()) {
     const auto type = NextQuotaType(value.key(), change);
     if (!type) return std::unexpected(type.error());

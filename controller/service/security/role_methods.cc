@@ -3,6 +3,7 @@
 #include <vector>
 
 #include <functional>
+#include "controller/service/security/effects.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/mirrored.h"
 #include "controller/service/security/name_checks.h"
@@ -74,7 +75,9 @@ host::Methods RoleMethods(const AdminCalls* calls) {
       calls->Change<v1::UpdateRoleResponse>([calls](const v1::UpdateRoleRequest& request) {
         return UpdateRoleCommand(calls->image(), request);
       });
-  methods[admin::v1::Roles::kDeleteRole] = calls->Change<v1::DeleteRoleResponse>(DeleteRoleCommand);
+  methods[admin::v1::Roles::kDeleteRole] =
+      calls->ChangeWithConsent<v1::DeleteRoleRequest, v1::DeleteRoleResponse>(
+          consent::Destroys::kByName, DeleteRoleCommand, PlanDeleteRole);
   methods[admin::v1::Roles::kListRoles] = calls->Read(ListRoles);
   return methods;
 }

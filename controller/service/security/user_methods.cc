@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/security/sasl/scram_keys.h"
+#include "controller/service/security/effects.h"
 #include "controller/service/security/methods.h"
 #include "controller/service/security/name_checks.h"
 #include "controller/service/security/requests.h"
@@ -176,7 +177,9 @@ host::Methods UserMethods(const AdminCalls* calls, host::Host host) {
         return UpdateCredentialsCommand(request, host.random);
       });
   methods[admin::v1::Users::kDeleteUser] =
-      calls->Change<v1::DeleteUserResponse>(UserCommand<decide::DeleteUser, v1::DeleteUserRequest>);
+      calls->ChangeWithConsent<v1::DeleteUserRequest, v1::DeleteUserResponse>(
+          consent::Destroys::kByName, UserCommand<decide::DeleteUser, v1::DeleteUserRequest>,
+          PlanDeleteUser);
   methods[admin::v1::Users::kListUsers] = calls->Read(ListUsers);
   return methods;
 }

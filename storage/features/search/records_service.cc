@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/consent/plan.h"
 #include "common/edge/serve.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
@@ -19,6 +20,7 @@
 #include "storage/features/search/decoding_client.h"
 #include "storage/features/search/search_records.h"
 #include "storage/internal_client/internal_client.h"
+#include "storage/internal_client/record_count.h"
 
 namespace weir::record_service {
 namespace {
@@ -223,10 +225,15 @@ std::unexpected<Refusal> TrimFailure(const v1::PartitionError& error, std::strin
                                                     std::string(outcome));
 }
 
+// Records that arrive after the preview stay, and so do those of a partition that it did not have.
 Answer<v1::TrimRecordsResponse> PlanTrim(const v1::TrimRecordsRequest& request,
-                                         const LeaderOffsetsResponse& found) {
+                                         const TopicId& topic, const LeaderOffsetsResponse& found) {
   constexpr std::string_view kUnchanged = "Nothing was deleted.";
   if (!found.unavailable().empty()) return TrimFailure(found.unavailable(0), kUnchanged);
+  auto consent = consent::Plan::For(request, consent::Destroys::kByName);
+  RETURN_IF_ERROR(consent);
+  consent->Bind("topic", topic.ToBytes());
+  storage::RecordCount count;
   v1::TrimRecordsResponse plan;
   for (const auto& each : found.partitions()) {
     const v1::PartitionOffsets& offsets = each.offsets();
@@ -237,13 +244,25 @@ Answer<v1::TrimRecordsResponse> PlanTrim(const v1::TrimRecordsRequest& request,
                                std::to_string(offsets.high_watermark())};
       return TrimFailure(storage::PartitionErrorOf(offsets.partition(), beyond), kUnchanged);
     }
-    const int64_t before = request.has_offset() ? request.offset() : each.offset_for_time();
+    const int64_t now = request.has_offset() ? request.offset() : each.offset_for_time();
+    const int64_t before = std::min(now, consent->Pin(std::to_string(offsets.partition()), now));
+    count.AddBefore(each, before);
     auto& added = *plan.add_partitions();
     added.set_partition(offsets.partition());
     added.set_old_log_start_offset(offsets.log_start_offset());
     added.set_new_log_start_offset(std::max(before, offsets.log_start_offset()));
     added.set_high_watermark(std::max(before, offsets.high_watermark()));
   }
+  if (count.value() != 0) {
+    consent->Add(consent::Loss{.kind = consent::kRecords,
+                               .resource = request.name(),
+                               .count = count.value(),
+                               .description = "deletes " + count.Text() + " of " +
+                                              request.name().substr(request.name().find('/') + 1)});
+  }
+  const auto effect = consent->Settle();
+  RETURN_IF_ERROR(effect);
+  *plan.mutable_effect() = *effect;
   return plan;
 }
 
@@ -283,7 +302,8 @@ host::Task<Answer<v1::TrimRecordsResponse>> TrimRecords(storage::InternalClient 
   if (!valid) co_return std::unexpected(valid.error());
   std::optional<int64_t> timestamp_ms;
   if (request.has_timestamp_ms()) timestamp_ms = request.timestamp_ms();
-  auto plan = PlanTrim(request, co_await client.AskOffsets(*selection, timestamp_ms));
+  auto plan =
+      PlanTrim(request, selection->topic, co_await client.AskOffsets(*selection, timestamp_ms));
   if (!plan || request.validate_only()) co_return plan;
   const auto applied = co_await ApplyTrim(client, selection->topic, *plan);
   if (!applied) co_return std::unexpected(applied.error());

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/concat.h"
+#include "common/consent/hazards.h"
 #include "common/consent/plan.h"
 #include "common/host/outbound.h"
 #include "storage/features/mirroring/admin/methods.h"
@@ -90,24 +91,35 @@ AdminCall<Response> Respond(const MirrorDirectory& mirrors, const Request& reque
 }
 
 Answer<v1::Effect> EffectOfUpdate(const MirrorDirectory& mirrors, v1::UpdateMirrorRequest request,
-                                  const metadata::Mirror& mirror, bool begins_following) {
+                                  const metadata::Mirror& mirror, const v1::MirrorSpec& before,
+                                  const v1::MirrorSpec& after) {
   // A token is no secret, so nothing in it may derive from one.
   request.clear_secrets();
   auto plan = consent::Plan::For(request, consent::Destroys::kAsSideEffect);
   if (!plan) return std::unexpected(plan.error());
   plan->Bind("mirror", mirror.created_in.value());
-  int64_t count = 0;
-  for (const auto& [name, id] : MirroredTopicsOf(mirrors.image(), mirror.name)) {
-    if (!begins_following || !mirrors.image().IsMirrored(id)) continue;
-    plan->Bind("topic " + name, id.ToBytes());
-    ++count;
-  }
-  if (count > 0) {
+  const auto add = [&](std::string_view key, const auto& is_hit, std::string_view records) {
+    int64_t count = 0;
+    for (const auto& [name, id] : MirroredTopicsOf(mirrors.image(), mirror.name)) {
+      if (!mirrors.image().IsMirrored(id) || !is_hit(name)) continue;
+      plan->Bind("topic " + name, id.ToBytes());
+      ++count;
+    }
+    if (count == 0) return;
     plan->Add(consent::Loss{.kind = consent::kRecords,
                             .resource = request.name(),
                             .description = Concat("deletes from ", consent::Counted(count, "topic"),
-                                                  " of mirror ", mirror.name,
-                                                  " all records that the source has deleted")});
+                                                  " of mirror ", mirror.name, ' ', records),
+                            .setting = std::string(key)});
+  };
+  if (after.follow_deletions() && !before.follow_deletions()) {
+    add("", [](const std::string&) { return true; }, "all records that the source has deleted");
+  }
+  for (const std::string_view key : consent::kRetentionKeys) {
+    const auto begins_copying = [&](const std::string& topic) {
+      return CopiesSetting(after, topic, key) && !CopiesSetting(before, topic, key);
+    };
+    add(key, begins_copying, Concat("the records that the source's ", key, " does not keep"));
   }
   return mirrors.Settle(*plan, request.request_id());
 }
@@ -174,8 +186,7 @@ AdminCall<v1::UpdateMirrorResponse> UpdateMirror(MirrorDirectory mirrors,
   }
   ChangeMirrorRequest change = ChangeOf(*mirror);
   *change.mutable_update() = RecordOf(*updated, mirror->source_cluster_id);
-  const auto effect = EffectOfUpdate(mirrors, request, *mirror,
-                                     updated->spec.follow_deletions() && !stored->spec.follow_deletions());
+  const auto effect = EffectOfUpdate(mirrors, request, *mirror, stored->spec, updated->spec);
   if (!effect) co_return std::unexpected(effect.error());
   v1::UpdateMirrorResponse response;
   *response.mutable_effect() = *effect;
@@ -206,9 +217,10 @@ AdminCall<v1::DeleteMirrorResponse> DeleteMirror(MirrorDirectory mirrors,
   auto plan = consent::Plan::For(request, consent::Destroys::kByName);
   if (!plan) co_return std::unexpected(plan.error());
   plan->Bind("mirror", mirror->created_in.value());
-  plan->Add(consent::Loss{.kind = consent::kAccess,
-                          .resource = request.name(),
-                          .description = "deletes mirror " + mirror->name + " with its secrets, and no topic"});
+  plan->Add(consent::Loss{
+      .kind = consent::kAccess,
+      .resource = request.name(),
+      .description = "deletes mirror " + mirror->name + " with its secrets, and no topic"});
   const auto effect = mirrors.Settle(*plan, request.request_id());
   if (!effect) co_return std::unexpected(effect.error());
   v1::DeleteMirrorResponse response;
