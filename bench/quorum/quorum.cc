@@ -34,14 +34,14 @@ Bytes UpdateOf(uint64_t number) {
   admin::v1::UpdateConfigsRequest request;
   request.set_name("configs/cluster");
   auto* config = request.add_set();
-  config->set_key("retention.ms");
+  config->set_key("segment.ms");
   config->set_value(std::to_string(1'000'000'000 + number));
   return Encoded(request);
 }
 
 Bytes PutOf(uint64_t number) {
   etcd::PutRequest request;
-  request.set_key("configs/cluster/retention.ms");
+  request.set_key("configs/cluster/segment.ms");
   request.set_value(std::to_string(1'000'000'000 + number));
   return Encoded(request);
 }

@@ -55,11 +55,6 @@ class Admin {
     request.set_request_id(host_.random.NextUuid().ToBytes());
     Call("Topics/DeleteTopic", request, std::move(done));
   }
-  void UpdateConfigs(weir::admin::v1::UpdateConfigsRequest request,
-                     Done<weir::admin::v1::UpdateConfigsResponse> done) {
-    request.set_request_id(host_.random.NextUuid().ToBytes());
-    Call("Configs/UpdateConfigs", request, std::move(done));
-  }
 
  private:
   // From which state it was answered, where it says so.

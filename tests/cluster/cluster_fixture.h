@@ -17,6 +17,7 @@
 #include "client/driver/producer.h"
 #include "common/metadata/image.h"
 #include "tests/cluster/cluster.h"
+#include "tests/cluster/consenting_call.h"
 #include "tests/cluster/security_admin.h"
 
 namespace weir::cluster {
@@ -59,7 +60,8 @@ class ClusterTest : public testing::Test {
   Response Call(client::Admin& as, const std::string& method,
                 const google::protobuf::MessageLite& request) {
     std::optional<client::Outcome<Response>> outcome;
-    as.Call<Response>(method, request, [&](auto answer) { outcome = std::move(answer); });
+    CallWithConsent<Response>(as, method, request,
+                              [&](auto answer) { outcome = std::move(answer); });
     cluster_.world().RunUntil([&] { return outcome.has_value(); }, std::chrono::minutes(5));
     const auto answer = outcome.value_or(std::unexpected(client::Failure()));
     EXPECT_TRUE(answer) << method << ": " << answer.error().message;

@@ -16,6 +16,7 @@
 #include "storage/storage_node.h"
 #include "tests/checker/replicas.h"
 #include "tests/cluster/cluster.h"
+#include "tests/cluster/consenting_call.h"
 
 namespace weir::cluster {
 namespace {
@@ -255,7 +256,9 @@ TEST_P(Compaction, LeavesALogThatANewReplicaCopiesAfterThePolicyBecameDelete) {
   request.add_set()->set_key("cleanup.policy");
   request.mutable_set(0)->set_value("delete");
   bool is_set = false;
-  cluster_.admin().UpdateConfigs(request, [&](const auto& answer) { is_set = answer.has_value(); });
+  CallWithConsent<admin::v1::UpdateConfigsResponse>(
+      cluster_.admin(), "Configs/UpdateConfigs", request,
+      [&](const auto& answer) { is_set = answer.has_value(); });
   ASSERT_TRUE(world().RunUntil([&] { return is_set; }, seconds(30)));
   // In the end, every replica is a copy that was made under the new policy.
   for (const std::string& name : cluster_.node_names()) {

@@ -17,6 +17,7 @@
 #include "tests/checker/history.h"
 #include "tests/checker/replicas.h"
 #include "tests/cluster/cluster.h"
+#include "tests/cluster/consenting_call.h"
 #include "tests/workload/producing.h"
 
 namespace weir::cluster {
@@ -50,8 +51,9 @@ class Disks : public testing::TestWithParam<uint64_t> {
     request.add_set()->set_key(key);
     request.mutable_set(0)->set_value(value);
     std::optional<bool> is_set;
-    cluster_.admin().Call<admin::v1::UpdateConfigsResponse>(
-        "Configs/UpdateConfigs", request, [&](const auto& answer) { is_set = answer.has_value(); });
+    CallWithConsent<admin::v1::UpdateConfigsResponse>(
+        cluster_.admin(), "Configs/UpdateConfigs", request,
+        [&](const auto& answer) { is_set = answer.has_value(); });
     EXPECT_TRUE(world().RunUntil([&] { return is_set.has_value(); }));
     EXPECT_TRUE(is_set.value_or(false));
   }

@@ -12,6 +12,7 @@
 #include "tests/checker/history.h"
 #include "tests/checker/replicas.h"
 #include "tests/cluster/cluster.h"
+#include "tests/cluster/consenting_call.h"
 #include "tests/workload/producing.h"
 
 namespace weir::cluster {
@@ -57,8 +58,8 @@ class Moves : public testing::TestWithParam<uint64_t> {
   std::string Ask(const std::string& method, Request request) {
     request.set_request_id(cluster_.client_process().host().random.NextUuid().ToBytes());
     std::optional<client::Outcome<Response>> told;
-    cluster_.admin().Call<Response>(
-        method, request, [&](client::Outcome<Response> answer) { told = std::move(answer); });
+    CallWithConsent<Response>(cluster_.admin(), method, request,
+                              [&](client::Outcome<Response> answer) { told = std::move(answer); });
     world().RunUntil([&] { return told.has_value(); }, seconds(60));
     if (!told) return "no answer";
     return *told ? "" : (*told).error().message;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a restore does with a backup, against a controller's decisions and without a simulation.
+#include "storage/features/backup/restore/restore_plan.h"
 #include "common/metadata/share_config.h"
 #include "common/mirroring/settings.h"
-#include "storage/features/backup/restore/restore_plan.h"
 
 #include <gtest/gtest.h>
 

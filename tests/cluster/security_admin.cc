@@ -12,6 +12,7 @@
 #include "client/driver/admin.h"
 #include "proto/admin/security.pb.h"
 #include "storage/storage_node.h"
+#include "tests/cluster/consenting_call.h"
 
 namespace weir::cluster {
 namespace {
@@ -147,11 +148,12 @@ bool SecurityAdmin::Change(const std::string& method,
   // Every response to a change of this API begins with the metadata index.
   using Response = admin::v1::CreateUserResponse;
   auto is_accepted = std::make_shared<std::optional<bool>>();
-  cluster_.admin().Call<Response>(
-      method, request, [method, is_accepted](const client::Outcome<Response>& outcome) {
-        if (!outcome) LOG(ERROR) << method << " failed: " << outcome.error().message;
-        *is_accepted = outcome.has_value();
-      });
+  CallWithConsent<Response>(cluster_.admin(), method, request,
+                            [method, is_accepted](const client::Outcome<Response>& outcome) {
+                              if (!outcome)
+                                LOG(ERROR) << method << " failed: " << outcome.error().message;
+                              *is_accepted = outcome.has_value();
+                            });
   cluster_.world().RunUntil([&] { return is_accepted->has_value(); });
   return is_accepted->value_or(false) && AwaitNodes();
 }

@@ -12,6 +12,7 @@
 #include "proto/admin/admin.pb.h"
 #include "storage/storage_node.h"
 #include "tests/cluster/cluster.h"
+#include "tests/cluster/consenting_call.h"
 
 namespace weir::cluster {
 namespace {
@@ -66,11 +67,12 @@ class TightDisk : public testing::TestWithParam<uint64_t> {
     config->set_key("retention.bytes");
     config->set_value(std::to_string(2 * kMegabyte));
     bool is_told = false;
-    cluster_.admin().UpdateConfigs(request,
-                                   [&](client::Outcome<admin::v1::UpdateConfigsResponse> answer) {
-                                     EXPECT_TRUE(answer) << answer.error().message;
-                                     is_told = true;
-                                   });
+    CallWithConsent<admin::v1::UpdateConfigsResponse>(
+        cluster_.admin(), "Configs/UpdateConfigs", request,
+        [&](client::Outcome<admin::v1::UpdateConfigsResponse> answer) {
+          EXPECT_TRUE(answer) << answer.error().message;
+          is_told = true;
+        });
     ASSERT_TRUE(cluster_.world().RunUntil([&] { return is_told; }, seconds(30)));
   }
 

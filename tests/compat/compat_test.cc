@@ -18,6 +18,12 @@
 namespace weir::compat {
 namespace {
 
+// The step that CHANGELOG.md asks of a script, because a setting that destroys needs consent.
+std::string Upgraded(const std::string& step) {
+  return step.starts_with("$ weir config set ") && !step.contains(" --yes") ? step + " --yes"
+                                                                            : step;
+}
+
 // Each format version that a main has written has a folder.
 const std::vector<std::string>& Versions() {
   static const std::vector<std::string> versions = {
@@ -209,7 +215,7 @@ TEST_P(Stored, ByAStoppedClusterOpensWholeAndAnswersAsItDid) {
   SetWords(cluster);
   Session session(cluster.nodes());
   for (const Step& step : ParseSession(TextOf(GetParam(), "session.txt"))) {
-    const Lines answers = session.Do(step.what);
+    const Lines answers = session.Do(Upgraded(step.what));
     EXPECT_EQ(Missing(step.answers, answers), "") << step.what << "\n" << session.trouble();
   }
 }

@@ -14,6 +14,7 @@
 #include "proto/admin/coordinators.pb.h"
 #include "storage/coordinator/coordinators.h"
 #include "storage/kafka/schema/every_api.h"
+#include "tests/cluster/consenting_call.h"
 #include "tests/kafka/reading_fixture.h"
 
 namespace weir::kafka {
@@ -54,7 +55,8 @@ class CoordinatorsTest : public ReadingTest {
   client::Outcome<Response> Admin(const std::string& method,
                                   const google::protobuf::MessageLite& request) {
     std::optional<client::Outcome<Response>> answer;
-    cluster_.admin().Call<Response>(method, request, [&](auto got) { answer = std::move(got); });
+    cluster::CallWithConsent<Response>(cluster_.admin(), method, request,
+                                       [&](auto got) { answer = std::move(got); });
     CHECK(cluster_.world().RunUntil([&] { return answer.has_value(); }, seconds(100)));
     return *answer;
   }

@@ -18,6 +18,7 @@
 #include "storage/kafka/connection/outdated_clients.h"
 #include "storage/kafka/requests/topics/missing_topics.h"
 #include "storage/kafka/schema/every_api.h"
+#include "tests/cluster/consenting_call.h"
 #include "tests/kafka/reading_fixture.h"
 
 namespace weir::kafka {
@@ -46,7 +47,8 @@ class HealthTest : public ReadingTest {
   client::Outcome<Response> Admin(const std::string& method,
                                   const google::protobuf::MessageLite& request) {
     std::optional<client::Outcome<Response>> answer;
-    cluster_.admin().Call<Response>(method, request, [&](auto got) { answer = std::move(got); });
+    cluster::CallWithConsent<Response>(cluster_.admin(), method, request,
+                                       [&](auto got) { answer = std::move(got); });
     CHECK(cluster_.world().RunUntil([&] { return answer.has_value(); }, minutes(5)));
     return *answer;
   }

@@ -294,7 +294,8 @@ TEST_F(SharePartitionsTest, PurgesDurablyAndUnloadsWhenIdle) {
   Produce(0, 2);
   EXPECT_EQ(Fetch("a"), "0:3-4#1");
   Produce(0, 4);
-  EXPECT_EQ(ResultOf<Answer<int64_t>>([&](auto done) { shares().Purge(group_, led_[0], Offset::Max(), done); }),
+  EXPECT_EQ(ResultOf<Answer<int64_t>>(
+                [&](auto done) { shares().Purge(group_, led_[0], Offset::Max(), done); }),
             9);
   cluster_.world().RunFor(std::chrono::minutes(6));
   EXPECT_TRUE(Describe().empty());

@@ -18,6 +18,7 @@
 #include "client/driver/admin.h"
 #include "common/metadata/image.h"
 #include "tests/cluster/cluster.h"
+#include "tests/cluster/consenting_call.h"
 #include "tests/kafka/coordinated/transactor.h"
 #include "tests/mirroring/proxy.h"
 
@@ -77,7 +78,8 @@ class Region {
       request.set_request_id(agent_.host().random.NextUuid().ToBytes());
     }
     auto outcome = std::make_shared<std::optional<client::Outcome<Response>>>();
-    admin_.Call<Response>(method, request, [outcome](auto got) { *outcome = std::move(got); });
+    cluster::CallWithConsent<Response>(admin_, method, request,
+                                       [outcome](auto got) { *outcome = std::move(got); });
     cluster_.world().RunUntil([&] { return outcome->has_value(); }, 2 * kPatience);
     return outcome->value_or(std::unexpected(client::Failure{.message = "no response"}));
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/workload/administering.h"
 #include "client/driver/admin.h"
+#include "tests/cluster/consenting_call.h"
 
 #include <algorithm>
 #include <utility>
@@ -133,8 +134,9 @@ class Administering::Person {
     request.set_name("topics/" + topic);
     request.set_partition_count(input.partitions);
     request.set_request_id(host_.random.NextUuid().ToBytes());
-    admin_.Call<admin::v1::AddPartitionsResponse>(
-        "Topics/AddPartitions", request, Note<admin::v1::AddPartitionsResponse>(topic, input));
+    cluster::CallWithConsent<admin::v1::AddPartitionsResponse>(
+        admin_, "Topics/AddPartitions", request,
+        Note<admin::v1::AddPartitionsResponse>(topic, input));
   }
 
   void Configure() {
@@ -152,7 +154,10 @@ class Administering::Person {
       config->set_key(key);
       config->set_value(input.set[key]);
     }
-    admin_.UpdateConfigs(request, Note<admin::v1::UpdateConfigsResponse>(topic, input));
+    request.set_request_id(host_.random.NextUuid().ToBytes());
+    cluster::CallWithConsent<admin::v1::UpdateConfigsResponse>(
+        admin_, "Configs/UpdateConfigs", request,
+        Note<admin::v1::UpdateConfigsResponse>(topic, input));
   }
 
   void Get() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/workload/moving.h"
 #include "controller/controller.h"
+#include "tests/cluster/consenting_call.h"
 
 #include <algorithm>
 #include <sstream>
@@ -76,8 +77,8 @@ void Moving::Move(const PartitionId& id, std::vector<NodeId> target) {
   // One whose end nobody knows may be decided at any time, even after others.
   auto known = told_.find(id);
   bool is_open = known != told_.end() && !known->second;
-  admin_.Call<admin::v1::ReassignPartitionsResponse>(
-      "Partitions/ReassignPartitions", request,
+  cluster::CallWithConsent<admin::v1::ReassignPartitionsResponse>(
+      admin_, "Partitions/ReassignPartitions", request,
       lifetime_.Bind([this, id, is_open, nodes = Nodes(target.begin(), target.end())](
                          client::Outcome<admin::v1::ReassignPartitionsResponse> answer) {
         if (answer) {

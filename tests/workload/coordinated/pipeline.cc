@@ -8,6 +8,7 @@
 
 #include "client/driver/admin.h"
 #include "common/metadata/image.h"
+#include "tests/cluster/consenting_call.h"
 
 namespace weir::workload {
 namespace {
@@ -39,10 +40,11 @@ void Configure(cluster::Cluster& cluster, const std::string& of,
     config->set_value(value);
   }
   bool is_answered = false;
-  cluster.admin().UpdateConfigs(request, [&](auto answer) {
-    CHECK(answer) << answer.error().message;
-    is_answered = true;
-  });
+  cluster::CallWithConsent<admin::v1::UpdateConfigsResponse>(
+      cluster.admin(), "Configs/UpdateConfigs", request, [&](auto answer) {
+        CHECK(answer) << answer.error().message;
+        is_answered = true;
+      });
   CHECK(cluster.world().RunUntil([&] { return is_answered; }));
   cluster.world().RunFor(kHeardByAll);
 }

@@ -9,6 +9,7 @@
 #include "client/driver/admin.h"
 #include "storage/kafka/schema/alter_replica_log_dirs.h"
 #include "storage/kafka/schema/delete_records.h"
+#include "tests/cluster/consenting_call.h"
 #include "tests/kafka/coordinated/transactor.h"
 #include "tests/kafka/queues/topic_messages.h"
 
@@ -67,8 +68,9 @@ class TieringSwitcher final : public TieredClient {
     // As in Kafka, a topic that does not upload has no local retention of its own.
     set("local.retention.ms", stops_uploads ? "-2" : "500");
     co_await host::AwaitDone([&](auto done) {
-      admin_.UpdateConfigs(request,
-                           lifetime_.Bind([done = std::move(done)](auto) mutable { done(); }));
+      cluster::CallWithConsent<admin::v1::UpdateConfigsResponse>(
+          admin_, "Configs/UpdateConfigs", request,
+          lifetime_.Bind([done = std::move(done)](auto) mutable { done(); }));
     });
   }
 
