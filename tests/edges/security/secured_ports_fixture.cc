@@ -77,8 +77,10 @@ const protobuf::Descriptor* RequestTypeOf(std::string method) {
 
 }  // namespace
 
-SecuredPortsTest::SecuredPortsTest(security::Settings settings, size_t threads)
-    : cluster_(/*seed=*/7, {.threads = threads,
+SecuredPortsTest::SecuredPortsTest(security::Settings settings, size_t threads,
+                                   std::shared_ptr<sim::SimBucket> bucket, int nodes)
+    : cluster_(/*seed=*/7, {.nodes = nodes,
+                            .threads = threads,
                             .security = std::move(settings),
                             .place_controller =
                                 [this](const std::string& name, host::Host host, auto& config) {
@@ -91,7 +93,8 @@ SecuredPortsTest::SecuredPortsTest(security::Settings settings, size_t threads)
                                     config.console.listen = name + ":9295";
                                   }
                                   return Place(name, host, config.methods, config.security);
-                                }}) {}
+                                },
+                            .bucket = std::move(bucket)}) {}
 
 host::Host SecuredPortsTest::Place(const std::string& name, host::Host host, host::Methods& methods,
                                    access::SecurityConfig& config) {
@@ -110,7 +113,7 @@ host::Host SecuredPortsTest::Place(const std::string& name, host::Host host, hos
   };
   networks_.push_back(std::make_unique<ObservedNetwork>(host.network, observe));
   return {host.clock, host.strand,  host.disk, *networks_.back(), host.random,
-          host.work,  host.sockets, host.tls,  nullptr,           host.outbound};
+          host.work,  host.sockets, host.tls,  host.objects,      host.outbound};
 }
 
 void SecuredPortsTest::SetUp() {

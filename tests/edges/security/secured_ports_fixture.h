@@ -59,7 +59,8 @@ class SecuredPortsTest : public testing::Test {
   static constexpr char kAdmin[] = "client";
 
   explicit SecuredPortsTest(security::Settings settings = cluster::SecuredSettings(),
-                            size_t threads = 1);
+                            size_t threads = 1, std::shared_ptr<sim::SimBucket> bucket = nullptr,
+                            int nodes = 3);
   void SetUp() override;
 
   // Each adds a process of that name, which Call and Open then take as the caller.
