@@ -174,6 +174,7 @@ void Deployment::Install() {
 void Deployment::ReplaceCluster() {
   for (const std::string& failure : failures()) Require(false, failure);
   const SiteShape shape = site_->shape();
+  bucket_ = site_->bucket();
   const WallTime start{now().ms + chance_.Between(100, 1000)};
   applications_.reset();
   EndKeyOrder();

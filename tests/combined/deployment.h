@@ -104,7 +104,7 @@ class Deployment {
   const std::function<void(const std::string&)> tell_;
   const bool traces_;
   sim::Chance chance_;
-  const std::shared_ptr<sim::SimBucket> bucket_;
+  std::shared_ptr<sim::SimBucket> bucket_;
   const Duration bucket_latency_;
   History history_;
   std::optional<std::string> stall_;

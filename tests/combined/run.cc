@@ -14,6 +14,7 @@
 #include "tests/combined/actions.h"
 #include "tests/combined/audit.h"
 #include "tests/combined/coverage.h"
+#include "tests/combined/epilogue.h"
 #include "tests/combined/ledger/ledger.h"
 #include "tests/combined/mirroring.h"
 
@@ -127,6 +128,12 @@ Outcome RunSeed(uint64_t seed, const std::function<void(const std::string&)>& te
   }
   outcome.pairs = pairs.names();
   outcome.summary = SummaryOf(deployment);
+  if (!outcome.violations.empty()) return outcome;
+  RestartBackUpAndRestore(deployment);
+  if (deployment.stall()) outcome.violations.push_back("not restorable: " + *deployment.stall());
+  for (const std::string& failure : deployment.failures()) {
+    outcome.violations.push_back("crashed: " + failure);
+  }
   return outcome;
 }
 

@@ -39,7 +39,7 @@ bool IsReassigning(const metadata::Image& image) {
 Site::Site(uint64_t seed, SiteShape shape, std::shared_ptr<sim::SimBucket> bucket,
            std::optional<WallTime> start, Site* primary)
     : shape_(shape),
-      bucket_(*bucket),
+      bucket_(bucket),
       bucket_latency_(bucket->faults().latency_max),
       cluster_(primary == nullptr ? cluster::Cluster(seed, ClusterShapeOf(std::move(bucket)))
                                   : cluster::Cluster(primary->cluster().world(), kStandbyPrefix,
@@ -170,13 +170,13 @@ void Site::Kill(const std::string& process, bool loses_power, Duration time) {
 }
 
 void Site::BreakBucket(sim::BucketFaults::State state, Duration time) {
-  bucket_.faults().state = state;
-  After(time, [this] { bucket_.faults().state = sim::BucketFaults::State::kUp; });
+  bucket_->faults().state = state;
+  After(time, [this] { bucket_->faults().state = sim::BucketFaults::State::kUp; });
 }
 
 void Site::SlowBucket(Duration latency, Duration time) {
-  bucket_.faults().latency_max = latency;
-  After(time, [this] { bucket_.faults().latency_max = bucket_latency_; });
+  bucket_->faults().latency_max = latency;
+  After(time, [this] { bucket_->faults().latency_max = bucket_latency_; });
 }
 
 void Site::Stall(const std::string& name, Duration time) {
@@ -217,8 +217,8 @@ void Site::HealCuts() {
 void Site::EndFaults() {
   ++fault_generation_;
   HealCuts();
-  bucket_.faults().state = sim::BucketFaults::State::kUp;
-  bucket_.faults().latency_max = bucket_latency_;
+  bucket_->faults().state = sim::BucketFaults::State::kUp;
+  bucket_->faults().latency_max = bucket_latency_;
   for (const std::string& name : servers()) {
     sim::Process& process = cluster_.world().process(name);
     if (process.alive() && process.paused()) process.Resume();

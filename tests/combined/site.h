@@ -16,6 +16,7 @@
 #include "common/host/task.h"
 #include "common/metadata/image.h"
 #include "tests/cluster/cluster.h"
+#include "tests/cluster/consenting_call.h"
 #include "tests/sim/sim_bucket.h"
 
 namespace weir::combined {
@@ -53,9 +54,12 @@ class Site {
 
   cluster::Cluster& cluster() { return cluster_; }
   const SiteShape& shape() const { return shape_; }
+  const std::shared_ptr<sim::SimBucket>& bucket() const { return bucket_; }
   // The applications' process. On a secured cluster it is User:app, which is no super user.
   host::Host app_host() { return app_.host(); }
   client::Routing& app_routing() { return app_routing_; }
+  // Its routing would go on repeating the requests of crashed applications, such as a trim.
+  void SilenceAppProcess() { app_.Pause(); }
   WallTime now() { return app_host().clock.WallNow(); }
   std::vector<host::Endpoint> mirror_bootstrap() const;
   std::vector<std::string> servers() const;
@@ -78,7 +82,8 @@ class Site {
       request.set_request_id(app_host().random.NextUuid().ToBytes());
     }
     auto outcome = std::make_shared<std::optional<client::Outcome<Response>>>();
-    admin.Call<Response>(method, request, [outcome](auto answer) { *outcome = std::move(answer); });
+    cluster::CallWithConsent<Response>(admin, method, request,
+                                       [outcome](auto answer) { *outcome = std::move(answer); });
     cluster_.world().RunUntil([&] { return outcome->has_value(); }, 2 * kPatience);
     return outcome->value_or(std::unexpected(client::Failure{.message = "no response"}));
   }
@@ -110,7 +115,7 @@ class Site {
   void After(Duration time, std::function<void()> end_fault);
 
   SiteShape shape_;
-  sim::SimBucket& bucket_;
+  const std::shared_ptr<sim::SimBucket> bucket_;
   const Duration bucket_latency_;
   cluster::Cluster cluster_;
   sim::Process& app_;

@@ -25,7 +25,12 @@ Result<void> ValidateBackupConfigs(const metadata::Image& image) {
   for (const auto& [key, value] : image.configs) {
     // Nothing reads the settings of the old cluster's nodes.
     if (key.scope == metadata::ConfigScope::kNode) continue;
-    if (auto valid = metadata::ValidateStoredConfig(key, value); !valid) {
+    Answer<void> valid = metadata::ValidateStoredConfig(key, value);
+    if (PLANTED_BUG("restore: a deleted mirror leaves an unknown setting") &&
+        key.key.starts_with("weir.mirror.")) {
+      valid = Refuse(ErrorCode::kInvalidConfig, "unknown topic config " + key.key);
+    }
+    if (!valid) {
       return Fail(Error::Kind::kInvalid,
                   "the backup needs a later version of Weir: " + valid.error().message);
     }
