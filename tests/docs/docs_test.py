@@ -13,6 +13,8 @@ from tests.docs.page import Page, PageError
 from tests.docs.walk import walk
 from tests.stage.stage import ROOT
 
+PROCEDURES = ("guides", "operations")
+
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
@@ -24,7 +26,7 @@ def main() -> int:
         began = time.monotonic()
         try:
             page = Page(path.read_text(encoding="utf-8-sig"))
-            walk(page)
+            walk(page, lives_on=path.parent.name in PROCEDURES)
         except (PageError, OSError) as error:
             print(f"FAILED {name}:{error}", flush=True)
             failed += 1

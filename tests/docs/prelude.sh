@@ -44,3 +44,37 @@ add_node() {
     --{client,internal,kafka}_listen=127.0.0.1:0 "${@:2}" >>"$STAGE/node-$1.log" 2>&1 &
   await_node "$1"
 }
+
+# restores FOLDER OPTION...: the cluster of `weir dev` there restarts with these bucket options, and
+# a new one that restores its backup has the same definitions.
+restores() (
+  local folder=$1 secure=()
+  shift
+  unset WEIR_BOOTSTRAP WEIR_PROFILE WEIR_USER WEIR_PASSWORD WEIR_PASSWORD_FILE
+  cd "$STAGE"
+  weir dev stop --dir "$folder"
+  if [[ $folder != .weir ]]; then rm -rf .weir && mv "$folder" .weir; fi
+  if grep -q -- --authorization=enforce .weir/dev.json; then secure=(--secure); fi
+  weir dev start "$@"
+  eventually weir bucket backup
+  weir export >before.yaml
+  weir dev start --force --controllers 1 "${secure[@]}" "$@"
+  weir cluster restore --yes
+  weir export | diff before.yaml -
+  weir dev stop
+)
+
+# live_on ADDRESS: each cluster of `weir dev` restores, with the page's BUCKET or a store there.
+live_on() {
+  local found options
+  cd "$STAGE"
+  TMPDIR=$STAGE/tmp python3 -B -m tests.s3.store --port="${1#*:}" --credentials=last-keys &
+  eventually test -s last-keys
+  for found in .weir/dev.json */dev.json; do
+    [[ -f $found ]] || continue
+    options=(--bucket "s3://weir/of${found%/*}" --bucket-endpoint "http://$1"
+      --bucket-credentials "file:$STAGE/last-keys")
+    if [[ -v BUCKET ]]; then options=("${BUCKET[@]}"); fi
+    restores "${found%/*}" "${options[@]}"
+  done
+}

@@ -73,11 +73,13 @@ class Walk:
         )
 
 
-def walk(page: Page, *, with_cluster: bool = True) -> None:
+def walk(page: Page, *, with_cluster: bool = True, lives_on: bool = False) -> None:
     steps = page.steps
     if not steps:
         return
     if with_cluster and not any(OWN_CLUSTER.search(step.command) for step in steps):
         steps = [Step(0, "start_cluster"), *steps]
+    if lives_on:
+        steps = [*steps, Step(steps[-1].line, "live_on 127.0.0.1:9990")]
     with Stage() as stage:
         Walk(stage).take(steps)
