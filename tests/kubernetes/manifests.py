@@ -126,9 +126,16 @@ class Manifests(unittest.TestCase):
                         f"--set={values}",
                     )
 
-    def test_outside_access_listed_after_security_is_refused(self) -> None:
+    def test_components_work_before_and_after_security(self) -> None:
+        for name in [*COMPONENTS, "tiered-storage", "cert-manager"]:
+            with self.subTest(name):
+                self.assertEqual(
+                    kustomized("base", "security", name), kustomized("base", name, "security")
+                )
+
+    def test_outside_access_listed_after_a_migration_step_is_refused(self) -> None:
         with self.assertRaisesRegex(AssertionError, "test.* failed"):
-            kustomized("base", "security", "node-port")
+            kustomized("base", "security-accept", "node-port")
 
     def test_cert_manager_fills_every_certificate_that_a_pod_mounts(self) -> None:
         components = ["console", "schema-registry", "monitoring", "cert-manager", "security"]

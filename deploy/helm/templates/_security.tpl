@@ -19,6 +19,11 @@ require. `helm upgrade --reuse-values` from an earlier chart leaves the security
 {{- if eq (include "weir.securityStep" .) "require" }}true{{ end }}
 {{- end }}
 
+{{/* The kustomize components select their patches by it. */}}
+{{- define "weir.plaintextLabel" -}}
+weir/plaintext: {{ if include "weir.isSecured" . }}rejected{{ else }}accepted{{ end }}
+{{- end }}
+
 {{/* Empty if there is none. It can only be created once the admin's certificate is accepted. */}}
 {{- define "weir.auditTopic" -}}
 {{- if include "weir.isSecured" . }}{{ .Values.security.auditTopic | default "" }}{{ end }}

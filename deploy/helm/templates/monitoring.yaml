@@ -6,6 +6,7 @@ kind: ServiceMonitor
 metadata:
   name: weir
   labels: {{- toYaml $labels | nindent 4 }}
+    {{- include "weir.plaintextLabel" . | nindent 4 }}
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: weir}

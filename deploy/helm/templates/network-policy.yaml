@@ -31,5 +31,5 @@ spec:
       from:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: weir}
-    - ports: [{port: 8081}, {port: 9092}, {port: 9094}, {port: 9292}, {port: 9294}{{ if include "weir.hasTls" . }}, {port: 9093}{{ end }}]
+    - ports: [{port: 8081}, {port: 9092}, {port: 9093}, {port: 9094}, {port: 9292}, {port: 9294}]
 {{- end }}

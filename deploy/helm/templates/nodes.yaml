@@ -44,6 +44,7 @@ kind: StatefulSet
 metadata:
   name: weir-nodes
   labels: {{- include "weir.labels" "storage" | nindent 4 }}
+    {{- include "weir.plaintextLabel" . | nindent 4 }}
     {{- if $outside }}
     weir/outside: "true"
     {{- end }}

@@ -54,6 +54,7 @@ metadata:
     app.kubernetes.io/name: weir
     app.kubernetes.io/component: storage
     app.kubernetes.io/part-of: weir
+    weir/plaintext: accepted
 spec:
   serviceName: weir-nodes
   replicas: 3

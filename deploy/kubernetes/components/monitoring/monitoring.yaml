@@ -414,6 +414,7 @@ metadata:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/name: weir
     app.kubernetes.io/part-of: weir
+    weir/plaintext: accepted
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: weir}

@@ -4,6 +4,12 @@ kind: Component
 components: [../locate]
 resources: [outside.yaml]
 patches:
+  # The steps of a migration must be listed after this component.
+  - target: {kind: StatefulSet, labelSelector: weir/plaintext=accepted}
+    patch: |-
+      - op: test
+        path: /spec/template/spec/containers/0/args/4
+        value: --advertise_kafka=$(POD_IP):9092
   - target: {kind: StatefulSet, name: weir-nodes}
     patch: |-
       # The security components select their patches by it.
@@ -18,8 +24,6 @@ patches:
         path: /spec/template/spec/containers/0/args/1
         value: --kafka_listen=kafka=0.0.0.0:9092,outside=0.0.0.0:9094
       # An argument would count before what the init container writes.
-      - op: test
-        path: /spec/template/spec/containers/0/args/4
-        value: --advertise_kafka=$(POD_IP):9092
       - op: remove
         path: /spec/template/spec/containers/0/args/4
+transformers: [../../patches/secure-outside]

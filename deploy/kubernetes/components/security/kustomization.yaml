@@ -1,4 +1,4 @@
-# TLS on every port, authentication and ACLs. List it after all other components.
+# TLS on every port, authentication and ACLs.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components: [../tls]
@@ -31,35 +31,9 @@ patches:
       - op: replace
         path: /spec/template/spec/containers/0/args/4
         value: --advertise_kafka=secure=$(POD_NAME).weir-nodes.$(POD_NAMESPACE).svc:9093
-  - target: {kind: StatefulSet, name: weir-nodes, labelSelector: weir/outside}
+  - target: {labelSelector: weir/plaintext}
     patch: |-
-      - op: replace
-        path: /spec/template/spec/containers/0/args/1
-        value: --kafka_listen=secure=0.0.0.0:9093,outside=0.0.0.0:9094
-      - op: add
-        path: /spec/template/spec/initContainers/0/env/-
-        value:
-          name: INSIDE_LISTENERS
-          value: secure=$(POD_NAME).weir-nodes.$(POD_NAMESPACE).svc:9093
-  - target: {kind: StatefulSet, name: weir-nodes, labelSelector: weir/outside}
-    patch: |-
-      apiVersion: apps/v1
-      kind: StatefulSet
-      metadata: {name: weir-nodes}
-      spec:
-        template:
-          spec:
-            containers:
-              - name: storage
-                env:
-                  - {name: WEIR_LISTENER_SECURITY, value: "secure=SASL_SSL,client=SASL_SSL,http=SASL_SSL,outside=SASL_SSL"}
-  - target: {kind: ServiceMonitor, name: weir}
-    patch: |-
-      - {op: add, path: /spec/endpoints/0/scheme, value: https}
-      - op: add
-        path: /spec/endpoints/0/tlsConfig
-        value:
-          serverName: weir-metrics
-          ca: {secret: {name: weir-tls-prometheus, key: ca.crt}}
-          cert: {secret: {name: weir-tls-prometheus, key: tls.crt}}
-          keySecret: {name: weir-tls-prometheus, key: tls.key}
+      - {op: replace, path: /metadata/labels/weir~1plaintext, value: rejected}
+transformers:
+  - ../../patches/secure-outside
+  - ../../patches/secure-scraping

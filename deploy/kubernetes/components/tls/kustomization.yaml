@@ -6,9 +6,6 @@ patches:
   - target: {kind: Service, name: weir|weir-nodes}
     patch: |-
       - {op: add, path: /spec/ports/0, value: {name: secure, port: 9093, targetPort: secure}}
-  - target: {kind: NetworkPolicy, name: weir-nodes}
-    patch: |-
-      - {op: add, path: /spec/ingress/1/ports/-, value: {port: 9093}}
   # A certificate cannot name a pod's IP address, so TLS clients are given the pod's DNS name.
   - target: {kind: StatefulSet, name: weir-nodes, labelSelector: "!weir/outside"}
     patch: |-
