@@ -7,11 +7,10 @@
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
-#include <limits>
 #include <thread>
 
+#include "cli/locate/api_server.h"
 #include "cli/locate/location.h"
-#include "common/host/posix/download/http_exchange.h"
 
 DEFINE_string(out, "", "The file to write, which the storage node reads as its --config.");
 DEFINE_string(account, "/var/run/secrets/kubernetes.io/serviceaccount",
@@ -23,7 +22,6 @@ namespace {
 
 constexpr int kFailed = 1;
 constexpr int kUsage = 2;
-constexpr std::chrono::seconds kAnswersWithin(5);
 constexpr std::chrono::seconds kAskAgain(1);
 
 int Complain(const std::string& words, int code) {
@@ -36,28 +34,7 @@ std::string Variable(const char* name) {
   return value ? value : "";
 }
 
-Result<std::string> AskServer(const std::string& path) {
-  std::string token;
-  if (!(std::ifstream(FLAGS_account + "/token") >> token)) {
-    return Fail(Error::Kind::kIo, "no token in " + FLAGS_account + ": mount the service account's");
-  }
-  const std::string host = Variable("KUBERNETES_SERVICE_HOST");
-  const int port = gflags::Int32FromEnv("KUBERNETES_SERVICE_PORT", 443);
-  const auto answer =
-      host::ExchangeHttp({.scheme = "https", .host = host, .port = port, .path = path},
-                         {.authority = FLAGS_account + "/ca.crt",
-                          .bytes_max = std::numeric_limits<size_t>::max(),
-                          .timeout = Duration::max(),
-                          .authorization = "Bearer " + token,
-                          .step_timeout = kAnswersWithin});
-  if (!answer) {
-    return Fail(Error::Kind::kUnavailable,
-                "the API server at " + host + " cannot be asked: " + answer.error().message);
-  }
-  if (answer->status == 200) return answer->body;
-  return Fail(answer->status == 404 ? Error::Kind::kNotFound : Error::Kind::kUnavailable,
-              "the API server refuses " + path + ": " + answer->body);
-}
+Result<std::string> AskServer(const std::string& path) { return AskApiServer(FLAGS_account, path); }
 
 Result<std::string> LocatePatiently(const Question& question) {
   const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(FLAGS_wait_s);

@@ -44,6 +44,8 @@ struct DownloadOptions {
   Duration step_timeout = std::chrono::seconds(3);
   // For a POST whose body is empty.
   bool is_post = false;
+  // Sends `form` with PUT instead.
+  bool is_put = false;
   // Further ones, each as "Name: value".
   std::vector<std::string> headers = {};
   // If set, it replaces `authority`: it gives OpenSSL's context its authorities, and perhaps a

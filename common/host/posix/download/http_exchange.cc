@@ -98,6 +98,7 @@ class Transfer {
       request_.Set(CURLOPT_POSTFIELDSIZE, static_cast<long>(options_.form.size()));
       request_.Set(CURLOPT_POSTFIELDS, options_.form.data());
     }
+    if (options_.is_put) request_.Set(CURLOPT_CUSTOMREQUEST, "PUT");
     request_.SetHeader("Authorization", options_.authorization);
     for (const std::string& header : options_.headers) request_.AddHeaderLine(header);
     // A compressed response is decoded, though the request does not ask for one.

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/locate/api_server.h"
+
+#include <gflags/gflags.h>
+
+#include <chrono>
+#include <fstream>
+#include <limits>
+
+#include "common/host/posix/download/http_exchange.h"
+
+namespace weir::locate {
+
+Result<std::string> AskApiServer(const std::string& account, const std::string& path, Verb verb,
+                                 const std::string& json) {
+  std::string token;
+  if (!(std::ifstream(account + "/token") >> token)) {
+    return Fail(Error::Kind::kIo, "no token in " + account + ": mount the service account's");
+  }
+  const std::string host = gflags::StringFromEnv("KUBERNETES_SERVICE_HOST", "");
+  const int port = gflags::Int32FromEnv("KUBERNETES_SERVICE_PORT", 443);
+  const auto answer =
+      host::ExchangeHttp({.scheme = "https", .host = host, .port = port, .path = path},
+                         {.authority = account + "/ca.crt",
+                          .bytes_max = std::numeric_limits<size_t>::max(),
+                          .timeout = Duration::max(),
+                          .form = json,
+                          .authorization = "Bearer " + token,
+                          .step_timeout = std::chrono::seconds(5),
+                          .is_put = verb == Verb::kUpdate,
+                          .headers = {"Content-Type: application/json"}});
+  if (!answer) {
+    return Fail(Error::Kind::kUnavailable,
+                "the API server at " + host + " cannot be asked: " + answer.error().message);
+  }
+  if (answer->status == 200 || answer->status == 201) return answer->body;
+  return Fail(answer->status == 404 ? Error::Kind::kNotFound : Error::Kind::kUnavailable,
+              "the API server refuses " + path + ": " + answer->body);
+}
+
+}  // namespace weir::locate
