@@ -15,6 +15,7 @@ declare -A built_as=(
   ["weir-controller"]=controller/controller
   ["weir-inspect"]=controller/inspect/inspect
   ["weir-locate"]=cli/locate/locate
+  ["weir-setup"]=cli/setup/setup
   ["weir-storage"]=storage/storage
 )
 

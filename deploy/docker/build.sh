@@ -112,7 +112,7 @@ stage_context() {
   compiled_in=$(compiled_in_packages)
   stage_root controller weir weir-controller weir-inspect
   stage_root storage weir weir-storage weir-locate
-  stage_root weir weir
+  stage_root weir weir weir-setup
   stage_standalone
   mkdir -p "$work/context/volume/weir"
   cp "$root"/deploy/docker/*.Dockerfile "$work/context"
