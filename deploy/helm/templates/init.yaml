@@ -1,8 +1,8 @@
-{{- /* (list $ NAME ARGUMENTS): a container that runs one `weir` command as the user admin. */}}
+{{- /* (list $ NAME COMMAND): a container that runs a command as the user admin. Ends within its mounts. */}}
 {{- define "weir.adminCommand" -}}
 - name: {{ index . 1 }}
   {{- include "weir.container" (list (first .) "weir") | nindent 2 }}
-  args: {{ last . | splitList " " | toJson }}
+  command: {{ last . | splitList " " | toJson }}
   env:
     - {name: WEIR_BOOTSTRAP, value: "weir:9292"}
     {{- include "weir.adminVariables" . | nindent 4 }}
@@ -10,14 +10,11 @@
   {{- include "weir.smallResources" . | nindent 2 }}
   volumeMounts:
     {{- include "weir.secretMount" "admin" | nindent 4 }}
-    {{- if contains "/etc/weir/password" (last .) }}
-    {{- include "weir.secretMount" "password" | nindent 4 }}
-    {{- end }}
 {{- end }}
 
 {{- /* With an explicit replication factor, the command is retried until enough nodes have joined. */}}
 {{- define "weir.createAuditTopic" -}}
-{{- $create := printf "topic create %s --if-not-exists --partitions 1 --replicas %d" (include "weir.auditTopic" .) (min 3 .Values.nodes.replicas) }}
+{{- $create := printf "weir topic create %s --if-not-exists --partitions 1 --replicas %d" (include "weir.auditTopic" .) (min 3 .Values.nodes.replicas) }}
 {{- include "weir.adminCommand" (list . "audit-topic" $create) }}
 {{- end }}
 
@@ -46,14 +43,17 @@ spec:
       volumes:
         {{- include "weir.secretVolume" (list "admin" "weir-tls-admin") | nindent 8 }}
         {{- include "weir.secretVolume" (list "password" "weir-admin") | nindent 8 }}
-      initContainers:
-        {{- include "weir.adminCommand" (list $ "init" (printf "cluster init --controllers %s --seeds weir-controller-seeds:9190 --wait 60" (include "weir.controllers" .))) | nindent 8 }}
-        {{- include "weir.adminCommand" (list $ "admin" "user create admin --if-not-exists --new-password-file /etc/weir/password/password") | nindent 8 }}
+        - {name: state, emptyDir: {}}
+      # It creates the user admin only if this pod has bootstrapped the cluster.
+      {{ if include "weir.auditTopic" . }}initContainers{{ else }}containers{{ end }}:
+        {{- $setup := "weir-setup --password_file=/etc/weir/password/password --state_file=/run/weir/init.json -- bootstrap" }}
+        {{- include "weir.adminCommand" (list $ "init" (printf "%s --controllers %s --seeds weir-controller-seeds:9190 --wait 60" $setup (include "weir.controllers" .))) | nindent 8 }}
+            {{- include "weir.secretMount" "password" | nindent 12 }}
+            - {name: state, mountPath: /run/weir}
+      {{- if include "weir.auditTopic" . }}
       containers:
-        {{- include "weir.adminCommand" (list $ "prometheus" "acl allow prometheus describe cluster") | nindent 8 }}
-        {{- if include "weir.auditTopic" . }}
         {{- include "weir.createAuditTopic" . | nindent 8 }}
-        {{- end }}
+      {{- end }}
       {{- else }}
       containers:
         - name: init

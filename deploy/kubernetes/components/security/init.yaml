@@ -33,6 +33,8 @@ spec:
       volumes:
         - {name: admin, secret: {secretName: weir-tls-admin, defaultMode: 288}}
         - {name: password, secret: {secretName: weir-admin, defaultMode: 288}}
+        - {name: state, emptyDir: {}}
+      # It creates the user admin only if this pod has bootstrapped the cluster.
       initContainers:
         - name: init
           image: localhost/weir:dev
@@ -42,27 +44,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-          args: ["cluster","init","--controllers","weir-controllers-0.weir-controllers:9190,weir-controllers-1.weir-controllers:9190,weir-controllers-2.weir-controllers:9190","--seeds","weir-controller-seeds:9190","--wait","60"]
-          env:
-            - {name: WEIR_BOOTSTRAP, value: "weir:9292"}
-            - {name: WEIR_CLI_TLS_CA, value: /etc/weir/admin/ca.crt}
-            - {name: WEIR_CLI_TLS_CERT, value: /etc/weir/admin/tls.crt}
-            - {name: WEIR_CLI_TLS_KEY, value: /etc/weir/admin/tls.key}
-          terminationMessagePolicy: FallbackToLogsOnError
-          resources:
-            requests: {cpu: 10m, memory: 32Mi}
-            limits: {memory: 128Mi}
-          volumeMounts:
-            - {name: admin, mountPath: /etc/weir/admin, readOnly: true}
-        - name: admin
-          image: localhost/weir:dev
-          imagePullPolicy: IfNotPresent
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          args: ["user","create","admin","--if-not-exists","--new-password-file","/etc/weir/password/password"]
+          command: ["weir-setup","--password_file=/etc/weir/password/password","--state_file=/run/weir/init.json","--","bootstrap","--controllers","weir-controllers-0.weir-controllers:9190,weir-controllers-1.weir-controllers:9190,weir-controllers-2.weir-controllers:9190","--seeds","weir-controller-seeds:9190","--wait","60"]
           env:
             - {name: WEIR_BOOTSTRAP, value: "weir:9292"}
             - {name: WEIR_CLI_TLS_CA, value: /etc/weir/admin/ca.crt}
@@ -75,27 +57,8 @@ spec:
           volumeMounts:
             - {name: admin, mountPath: /etc/weir/admin, readOnly: true}
             - {name: password, mountPath: /etc/weir/password, readOnly: true}
+            - {name: state, mountPath: /run/weir}
       containers:
-        - name: prometheus
-          image: localhost/weir:dev
-          imagePullPolicy: IfNotPresent
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          args: ["acl","allow","prometheus","describe","cluster"]
-          env:
-            - {name: WEIR_BOOTSTRAP, value: "weir:9292"}
-            - {name: WEIR_CLI_TLS_CA, value: /etc/weir/admin/ca.crt}
-            - {name: WEIR_CLI_TLS_CERT, value: /etc/weir/admin/tls.crt}
-            - {name: WEIR_CLI_TLS_KEY, value: /etc/weir/admin/tls.key}
-          terminationMessagePolicy: FallbackToLogsOnError
-          resources:
-            requests: {cpu: 10m, memory: 32Mi}
-            limits: {memory: 128Mi}
-          volumeMounts:
-            - {name: admin, mountPath: /etc/weir/admin, readOnly: true}
         - name: audit-topic
           image: localhost/weir:dev
           imagePullPolicy: IfNotPresent
@@ -104,7 +67,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-          args: ["topic","create","weir-audit","--if-not-exists","--partitions","1","--replicas","3"]
+          command: ["weir","topic","create","weir-audit","--if-not-exists","--partitions","1","--replicas","3"]
           env:
             - {name: WEIR_BOOTSTRAP, value: "weir:9292"}
             - {name: WEIR_CLI_TLS_CA, value: /etc/weir/admin/ca.crt}

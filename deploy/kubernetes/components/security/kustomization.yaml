@@ -6,8 +6,8 @@ patches:
   - path: init.yaml
   - target: {kind: Job, name: weir-init}
     patch: |-
-      - {op: test, path: /spec/template/spec/containers/2/name, value: init}
-      - {op: remove, path: /spec/template/spec/containers/2}
+      - {op: test, path: /spec/template/spec/containers/1/name, value: init}
+      - {op: remove, path: /spec/template/spec/containers/1}
   - target: {kind: StatefulSet, name: weir-controllers|weir-nodes}
     patch: |-
       - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: WEIR_INTERNAL_TLS, value: require}}
