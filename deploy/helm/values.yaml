@@ -54,7 +54,9 @@ security:
   # The audit log also goes to this topic, where the console reads it. The chart creates the topic.
   # Empty: only to the pods' logs.
   auditTopic: weir-audit
-  # Without cert-manager, deploy/kubernetes/certificates.sh creates the certificates' Secrets.
+  # For the generated certificates: the names and IP addresses at which outside clients reach the nodes.
+  hosts: []
+  # Without cert-manager, the chart generates the certificates, unless their Secrets exist.
   certManager:
     enabled: false
     # An issuer that signs for this cluster only: {name: NAME, kind: Issuer}. Empty: the chart

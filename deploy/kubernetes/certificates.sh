@@ -58,7 +58,3 @@ for user in admin prometheus; do weir cert issue user "$user" --dir "$directory"
 
 for role in node controller; do store "$role" "$role-any"; done
 for user in admin prometheus; do store "$user" "$user"; done
-if ! has_secret weir-admin; then
-  head -c 24 /dev/urandom | base64 | tr -d '\n' |
-    k create secret generic weir-admin --from-file password=/dev/stdin
-fi

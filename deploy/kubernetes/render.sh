@@ -24,5 +24,6 @@ render components/racks racks --set racks.enabled=true
 render components/node-port outside --set outside.type=NodePort
 render components/monitoring monitoring --set monitoring.serviceMonitor=true,monitoring.prometheusRule=true
 render components/security init --set security.enabled=true
+render components/tls secrets --set security.enabled=true
 render components/cert-manager certificates --namespace weir \
-  --set security.enabled=true,security.certManager.enabled=true,console.enabled=true,schemaRegistry.enabled=true
+  --set security.enabled=true,security.certManager.enabled=true

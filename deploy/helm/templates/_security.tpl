@@ -87,6 +87,33 @@ weir/plaintext: {{ if include "weir.isSecured" . }}rejected{{ else }}accepted{{ 
 $(POD_NAME).weir-nodes.$(POD_NAMESPACE).svc
 {{- end }}
 
+{{/*
+NAMESPACE: the names in the storage nodes' certificate. Prometheus scrapes by IP address and expects
+weir-metrics. A browser reaches the console as localhost through `kubectl port-forward`.
+*/}}
+{{- define "weir.nodeHosts" -}}
+{{- $namespace := . }}
+{{- range list "weir" "weir-schema-registry" -}}
+- {{ . }}
+- {{ . }}.{{ $namespace }}
+- {{ . }}.{{ $namespace }}.svc
+- {{ . }}.{{ $namespace }}.svc.cluster.local
+{{ end -}}
+- "*.weir-nodes.{{ $namespace }}.svc"
+- weir-metrics
+- weir-console.{{ $namespace }}.svc
+- localhost
+{{- end }}
+
+{{/* OpenSSL does not match a wildcard that only one label follows. */}}
+{{- define "weir.controllerHosts" -}}
+{{- range until 7 -}}
+- weir-controllers-{{ . }}.weir-controllers
+{{ end -}}
+- weir-controller-seeds
+- weir-metrics
+{{- end }}
+
 {{/* (list $ PLAINTEXT-HOST TLS-HOST): Kafka's listeners for clients in Kubernetes, with TLS. */}}
 {{- define "weir.insideListeners" -}}
 {{- if not (include "weir.isSecured" (first .)) }}kafka={{ index . 1 }}:9092,{{ end -}}

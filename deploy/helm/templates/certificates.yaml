@@ -19,6 +19,12 @@ spec:
 {{- if and (include "weir.hasTls" .) $certManager.enabled }}
 {{- $namespace := .Release.Namespace }}
 {{- $issuer := $certManager.issuerRef | default (dict "name" "weir-ca" "kind" "Issuer") }}
+---
+# Tells the Job weir-secrets to generate only the password.
+apiVersion: v1
+kind: ConfigMap
+{{ include "weir.hookMetadata" (list "weir-cert-manager" -3) }}
+data: {CERT_MANAGER: "true"}
 {{- if not $certManager.issuerRef }}
 ---
 apiVersion: cert-manager.io/v1
@@ -56,22 +62,7 @@ spec:
   usages: [digital signature, server auth, client auth]
   uris: ["weir://{{ $namespace }}/node/any"]
   dnsNames:
-    - weir
-    - weir.{{ $namespace }}
-    - weir.{{ $namespace }}.svc
-    - weir.{{ $namespace }}.svc.cluster.local
-    - "*.weir-nodes.{{ $namespace }}.svc"
-    - weir-metrics
-    {{- if (.Values.console | default dict).enabled }}
-    - weir-console.{{ $namespace }}.svc
-    - localhost
-    {{- end }}
-    {{- if (.Values.schemaRegistry | default dict).enabled }}
-    - weir-schema-registry
-    - weir-schema-registry.{{ $namespace }}
-    - weir-schema-registry.{{ $namespace }}.svc
-    - weir-schema-registry.{{ $namespace }}.svc.cluster.local
-    {{- end }}
+    {{- include "weir.nodeHosts" $namespace | nindent 4 }}
     {{- range $certManager.dnsNames }}
     - {{ quote . }}
     {{- end }}
@@ -82,13 +73,7 @@ spec:
 {{ include "weir.certificate" (list $issuer "controller") }}
   usages: [digital signature, server auth, client auth]
   uris: ["weir://{{ $namespace }}/controller/any"]
-  # OpenSSL does not match a wildcard that only one label follows.
-  dnsNames:
-    {{- range until 7 }}
-    - weir-controllers-{{ . }}.weir-controllers
-    {{- end }}
-    - weir-controller-seeds
-    - weir-metrics
+  dnsNames: {{- include "weir.controllerHosts" . | nindent 4 }}
 {{- range list "admin" "prometheus" }}
 ---
 {{ include "weir.certificate" (list $issuer .) }}

@@ -39,14 +39,14 @@ spec:
     - weir.weir
     - weir.weir.svc
     - weir.weir.svc.cluster.local
-    - "*.weir-nodes.weir.svc"
-    - weir-metrics
-    - weir-console.weir.svc
-    - localhost
     - weir-schema-registry
     - weir-schema-registry.weir
     - weir-schema-registry.weir.svc
     - weir-schema-registry.weir.svc.cluster.local
+    - "*.weir-nodes.weir.svc"
+    - weir-metrics
+    - weir-console.weir.svc
+    - localhost
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -66,7 +66,6 @@ spec:
   commonName: controller
   usages: [digital signature, server auth, client auth]
   uris: ["weir://weir/controller/any"]
-  # OpenSSL does not match a wildcard that only one label follows.
   dnsNames:
     - weir-controllers-0.weir-controllers
     - weir-controllers-1.weir-controllers
@@ -135,3 +134,18 @@ metadata:
     app.kubernetes.io/part-of: weir
 spec:
   ca: {secretName: weir-ca}
+---
+# Tells the Job weir-secrets to generate only the password.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: weir-cert-manager
+  labels:
+    app.kubernetes.io/name: weir
+    app.kubernetes.io/component: init
+    app.kubernetes.io/part-of: weir
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-weight: "-3"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data: {CERT_MANAGER: "true"}

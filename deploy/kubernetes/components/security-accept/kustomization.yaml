@@ -4,6 +4,9 @@ apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components: [../tls]
 patches:
+  - target: {kind: Job, name: weir-secrets}
+    patch: |-
+      - {op: add, path: /spec/template/spec/containers/0/command/-, value: --migrating}
   - target: {kind: StatefulSet, name: weir-controllers|weir-nodes}
     patch: |-
       - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: WEIR_INTERNAL_TLS, value: accept}}

@@ -1,6 +1,7 @@
 # What the three security components share: certificates, and the port 9093. Not for use alone.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+resources: [secrets.yaml]
 patches:
   - path: sets.yaml
   - target: {kind: Service, name: weir|weir-nodes}
