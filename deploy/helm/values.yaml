@@ -48,7 +48,8 @@ racks:
 
 # TLS on every port, authentication and ACLs. Kafka's clients use SASL_SSL on port 9093.
 security:
-  enabled: false
+  # With false, any pod can read, write and delete everything.
+  enabled: true
   # To secure a running cluster, upgrade with accept, then with connect, then with done.
   migration: done
   # The audit log also goes to this topic, where the console reads it. The chart creates the topic.

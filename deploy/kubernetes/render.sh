@@ -7,7 +7,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")"
 
 render() { # FOLDER TEMPLATE [HELM-ARGUMENT...]
   local objects
-  objects=$(helm template weir ../helm --namespace unknown --show-only "templates/$2.yaml" "${@:3}")
+  objects=$(helm template weir ../helm --namespace unknown --show-only "templates/$2.yaml" \
+    --set security.enabled=false "${@:3}")
   {
     echo "# Written by deploy/kubernetes/render.sh from deploy/helm/templates/$2.yaml: change that."
     # The namespace is an overlay's to choose.

@@ -12,7 +12,7 @@ from tests.stage.stage import eventually
 INSTALL = (
     'helm install weir deploy/helm -n weir --set-string image.prefix="$IMAGES",image.tag="$TAG" '
     "--set schemaRegistry.enabled=true,tieredStorage.bucket=s3://events/production "
-    "--set tieredStorage.endpoint=http://minio.weir:9000 --wait"
+    "--set tieredStorage.endpoint=http://minio.weir:9000,security.enabled=false --wait"
 )
 SCHEMA = '"string"'
 

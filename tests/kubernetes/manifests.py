@@ -15,7 +15,8 @@ import yaml
 
 DEPLOY = Path(__file__).resolve().parents[2] / "deploy"
 HELM = ["helm", "template", "weir", str(DEPLOY / "helm"), "--namespace", "there"]
-BARE = "--set=guard.enabled=false,networkPolicy.enabled=false"
+PLAINTEXT = "--set=security.enabled=false"
+BARE = f"{PLAINTEXT},guard.enabled=false,networkPolicy.enabled=false"
 COMPONENTS = {
     "console": "console.enabled=true",
     "schema-registry": "schemaRegistry.enabled=true",
@@ -102,10 +103,34 @@ class Manifests(unittest.TestCase):
 
     def test_three_zones_take_further_components(self) -> None:
         self.expect_same(
-            kustomized("overlays/three-zones", "load-balancer"),
+            kustomized("overlays/three-zones", "load-balancer", "monitoring"),
             f"--values={DEPLOY}/helm/three-zones.yaml",
-            f"--set={COMPONENTS['load-balancer']}",
+            f"--set={COMPONENTS['load-balancer']},{COMPONENTS['monitoring']}",
         )
+
+    def test_the_chart_and_the_production_overlay_are_secured(self) -> None:
+        for made in (objects(*HELM), kustomized("overlays/three-zones")):
+            for name in ("weir-nodes", "weir-controllers"):
+                (container,) = made[f"StatefulSet/{name}"]["spec"]["template"]["spec"]["containers"]
+                variables = {each["name"]: each.get("value") for each in container["env"]}
+                self.assertEqual(variables.get("WEIR_AUTHORIZATION"), "enforce")
+                self.assertEqual(variables.get("WEIR_INTERNAL_TLS"), "require")
+                self.assertNotIn("WEIR_MIGRATING_LISTENERS", variables)
+            rules = made["Role/weir-secrets"]["rules"]
+            generated = {name for rule in rules for name in rule.get("resourceNames", [])}
+            mounted = set(re.findall(r'"secretName": "(.*?)"', json.dumps(made)))
+            self.assertLess(mounted, generated)
+            self.assertNotIn("weir-authority", mounted)
+
+    def test_security_can_be_turned_off(self) -> None:
+        made = kustomized("overlays/three-zones-plaintext")
+        self.expect_same(made, f"--values={DEPLOY}/helm/three-zones.yaml", PLAINTEXT)
+        self.assertNotIn("weir-tls", json.dumps(made))
+
+    def test_rendering_generates_no_secret(self) -> None:
+        made = objects(*HELM)
+        self.assertEqual([name for name in made if name.startswith("Secret/")], [])
+        self.assertEqual(made, objects(*HELM))
 
     def test_each_security_step_is_a_value_beside_other_components(self) -> None:
         many = [
@@ -160,7 +185,7 @@ class Manifests(unittest.TestCase):
         self.assertEqual(pod["nodeSelector"], {"disk": "fast"})
 
     def test_the_console_is_off_unless_it_is_asked_for(self) -> None:
-        self.assertNotIn("console", json.dumps(objects(*HELM)).lower())
+        self.assertNotIn("console", json.dumps(objects(*HELM, PLAINTEXT)).lower())
         self.assertNotIn("console", json.dumps(kustomized("base")).lower())
         for overlay in ("one-machine", "three-zones"):
             made = kustomized(f"overlays/{overlay}")
@@ -169,9 +194,9 @@ class Manifests(unittest.TestCase):
             self.assertNotIn("9295", json.dumps(policies))
 
     def test_clients_reach_the_schema_registry_of_the_overlays(self) -> None:
-        self.assertNotIn("schema", json.dumps(objects(*HELM)).lower())
-        for overlay in ("one-machine", "three-zones"):
-            made = kustomized(f"overlays/{overlay}", "cert-manager", "security", namespace="weir")
+        self.assertNotIn("schema", json.dumps(objects(*HELM, PLAINTEXT)).lower())
+        for overlay in (["overlays/one-machine", "security"], ["overlays/three-zones"]):
+            made = kustomized(*overlay, "cert-manager", namespace="weir")
             (port,) = made["Service/weir-schema-registry"]["spec"]["ports"]
             served = {"name": port["targetPort"], "containerPort": 8081}
             self.assertIn(served, node_pod(made)["containers"][0]["ports"])
@@ -192,7 +217,7 @@ class Manifests(unittest.TestCase):
         helm = [*HELM, "--set-json", f"console={json.dumps(console)}"]
         with self.assertRaisesRegex(AssertionError, "console.oidc needs"):
             objects(*helm)
-        made = objects(*helm, "--set=security.enabled=true,nodes.flags.oauth_issuer=https://a")
+        made = objects(*helm, "--set=nodes.flags.oauth_issuer=https://a")
         pod = made["StatefulSet/weir-nodes"]["spec"]["template"]["spec"]
         container = pod["containers"][0]
         self.assertEqual(
@@ -215,7 +240,7 @@ class Manifests(unittest.TestCase):
     def test_a_bucket_takes_its_keys_from_a_secret_or_from_a_role(self) -> None:
         def chart(marker: str, *more: str) -> tuple[dict[str, Any], dict[str, str]]:
             values = json.dumps(bucket_example("helm/README.md", marker)["tieredStorage"])
-            made = objects(*HELM, "--set-json", f"tieredStorage={values}", *more)
+            made = objects(*HELM, PLAINTEXT, "--set-json", f"tieredStorage={values}", *more)
             variables = node_pod(made)["containers"][0]["env"]
             return made, {
                 each["name"]: each["value"] for each in variables if "BUCKET" in each["name"]

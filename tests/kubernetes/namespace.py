@@ -29,8 +29,6 @@ class Namespace(contextlib.ExitStack):
         super().__init__()
         self.work = work
         self.tag = "dev"
-        # The outside addresses that certificates name.
-        self.hosts = ""
         self.is_secured = False
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory()))
         shutil.copytree(ROOT / "deploy", self.folder / "deploy", symlinks=True)
@@ -58,7 +56,7 @@ class Namespace(contextlib.ExitStack):
             ["timeout", str(COMMAND_S), "bash", "-euo", "pipefail", "-c", script],
             cwd=self.folder,
             env=os.environ
-            | {"IMAGES": "localhost", "TAG": self.tag, "HOSTS": self.hosts}
+            | {"IMAGES": "localhost", "TAG": self.tag}
             | {"PATH": f"{self.work}:{os.environ['PATH']}"},
             stdin=subprocess.DEVNULL,
             capture_output=True,

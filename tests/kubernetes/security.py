@@ -28,6 +28,16 @@ def create_user(space: Namespace, name: str) -> dict[str, str]:
     }
 
 
+def fetch_credentials(space: Namespace) -> str:
+    """Saves what clients and Prometheus need of the generated Secrets. Returns the password."""
+    password = space.follow("Connect to a secured cluster")
+    for kind in ("crt", "key"):
+        value = f'{{{{base64decode (index .data "tls.{kind}")}}}}'
+        saved = f"weir-certs/prometheus.{kind}"
+        space.run(f"k get secret weir-tls-prometheus -o 'go-template={value}' >{saved}")
+    return password
+
+
 def create_producer(space: Namespace) -> dict[str, str]:
     space.run(f"weir acl allow alice read,write topic:{TOPIC}; weir acl allow alice read group:try")
     return create_user(space, "alice")
@@ -94,7 +104,7 @@ def check_console_login(space: Namespace, password: str) -> None:
 def secure(space: Namespace) -> None:
     space.is_secured = True
     with space.phase("install"):
-        space.follow("Install with security", CHART)
+        space.follow("Install with your own certificates", CHART)
         space.run(f"kubectl label namespace weir {ENFORCE}")
     assert "PRIVATE KEY" in (authority := (space.folder / "weir-certs/ca.key").read_text())
     stored = space.run(
@@ -141,9 +151,10 @@ def migrate(space: Namespace) -> None:
     space.produce()
     plaintext = space.address(9092)
     with space.phase("accept TLS"):
-        # The page's `weir` runs in a pod, and the script's on this machine.
         space.follow("Secure a running cluster")
         space.is_secured = True
+    space.follow("Give admin its password")
+    password = fetch_credentials(space)
     space.compare()
     space.forget_load()
     alice = create_producer(space)
@@ -157,3 +168,4 @@ def migrate(space: Namespace) -> None:
     space.refuses(f"kcat -L -m 2 -b {plaintext}", "Failed to acquire metadata")
     check_denials(space)
     check_metrics(space)
+    check_console_login(space, password)

@@ -89,7 +89,7 @@ def released(space: Namespace) -> None:
         space.run("kubectl create namespace weir; kubectl apply -k my-weir")
     space.produce()
     # No field that Kubernetes holds fast differs, not even of the Job, which is still there.
-    for base in ("overlays/one-machine", "overlays/three-zones", "base"):
+    for base in ("overlays/one-machine", "overlays/three-zones-plaintext", "base"):
         resources = f"resources: [../deploy/kubernetes/{base}]"
         overlay.write_text(f"namespace: weir\n{resources}\nimages:\n{images}")
         space.run("kubectl apply -k my-weir --dry-run=server")
@@ -142,7 +142,7 @@ def outside(space: Namespace) -> None:
 def helm(space: Namespace) -> None:
     upgrade = "helm upgrade weir deploy/helm -n weir --reuse-values"
     with space.phase("install"):
-        space.follow("Install", CHART)
+        space.follow("Install without security", CHART)
         space.run(f"kubectl label namespace weir {ENFORCE}")
     space.produce()
     with space.phase("3 to 5 nodes, rebalance"):
@@ -165,5 +165,5 @@ def helm(space: Namespace) -> None:
     space.compare()
     space.follow("Uninstall", CHART)
     space.comes_to_say("k get pods -l statefulset.kubernetes.io/pod-name", r"\A\Z")
-    space.follow("Install", CHART)
+    space.follow("Install without security", CHART)
     space.compare()

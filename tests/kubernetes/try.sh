@@ -79,7 +79,7 @@ fi
 install_command
 make_images dev
 make_images next
-if grep -qx released <<<"$stories"; then
+if grep -qxE 'released|plaintext_.*' <<<"$stories"; then
   stage_released
   make_images released
 fi

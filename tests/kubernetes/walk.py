@@ -9,6 +9,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from tests.kubernetes.bucket import bucket
+from tests.kubernetes.defaults import chart, overlay, plaintext_chart, plaintext_overlay
 from tests.kubernetes.mishaps import mishaps
 from tests.kubernetes.namespace import Namespace
 from tests.kubernetes.security import migrate, secure
@@ -16,7 +17,10 @@ from tests.kubernetes.stories import console, helm, outside, released, routine
 
 STORIES = {
     story.__name__: story
-    for story in (console, routine, released, mishaps, outside, helm, bucket, secure, migrate)
+    for story in (
+        *(console, routine, released, mishaps, outside, helm, bucket, secure, migrate),
+        *(chart, overlay, plaintext_chart, plaintext_overlay),
+    )
 }
 
 

@@ -40,7 +40,7 @@ weir/plaintext: {{ if include "weir.isSecured" . }}rejected{{ else }}accepted{{ 
 {{- if eq .name "WEIR_INTERNAL_TLS" }}{{ $from = .value }}{{ end }}
 {{- end }}
 {{- if not (has (sub (get $order $to) (get $order $from) | toString) (list "-1" "0" "1")) }}
-{{- fail (printf "%s runs with internal TLS '%s' and cannot roll to '%s'. Take one step at a time: security.enabled=false, then security.enabled=true with security.migration=accept, connect, done" (last .) $from $to) }}
+{{- fail (printf "%s runs with internal TLS '%s' and cannot roll to '%s'. To keep a cluster without security, set security.enabled=false. To change that, take one step at a time: security.enabled=false, then security.enabled=true with security.migration=accept, connect, done" (last .) $from $to) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -120,12 +120,13 @@ weir-metrics. A browser reaches the console as localhost through `kubectl port-f
 secure={{ last . }}:9093
 {{- end }}
 
-{{/* Of a Service. */}}
+{{/*
+Of a Service. No secured pod has the port kafka. It stays for the pods that are not replaced yet,
+whose clients would otherwise be cut off by an apply that secures the cluster by mistake.
+*/}}
 {{- define "weir.kafkaPorts" -}}
 {{- if include "weir.hasTls" . }}
 - {name: secure, port: 9093, targetPort: secure}
 {{- end }}
-{{- if not (include "weir.isSecured" .) }}
 - {name: kafka, port: 9092, targetPort: kafka}
-{{- end }}
 {{- end }}

@@ -19,10 +19,6 @@ patches:
     patch: |-
       - {op: test, path: /spec/template/spec/containers/0/ports/1/name, value: kafka}
       - {op: remove, path: /spec/template/spec/containers/0/ports/1}
-  - target: {kind: Service, name: weir|weir-nodes}
-    patch: |-
-      - {op: test, path: /spec/ports/1/name, value: kafka}
-      - {op: remove, path: /spec/ports/1}
   - target: {kind: StatefulSet, name: weir-nodes, labelSelector: "!weir/outside"}
     patch: |-
       - op: replace
