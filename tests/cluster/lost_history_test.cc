@@ -31,9 +31,10 @@ class LostHistory : public Restore {
     for (int i = 0; i < 30; ++i) old_->PassLossWindow();
   }
 
-  DiscardBackupsResponse Discard(bool validate_only) {
+  DiscardBackupsResponse Discard(bool validate_only, const std::string& token = "") {
     admin::v1::DiscardBackupsRequest request;
     request.set_validate_only(validate_only);
+    request.set_consent_token(token);
     return old_->Call<DiscardBackupsResponse>("Restores/DiscardBackups", request);
   }
 
@@ -50,7 +51,7 @@ TEST_F(LostHistory, CanBeRestoredHoweverLongTheClusterGoesOn) {
 }
 
 TEST_F(LostHistory, IsSweptOnceAnOperatorHasDiscardedIt) {
-  const DiscardBackupsResponse preview = Discard(/*validate_only=*/true);
+  DiscardBackupsResponse preview = Discard(/*validate_only=*/true);
   ASSERT_EQ(preview.topics_size(), 3);
   EXPECT_EQ(preview.topics(0).record_count(), 7);
   EXPECT_EQ(preview.topics(1).record_count(), 3);
@@ -58,7 +59,9 @@ TEST_F(LostHistory, IsSweptOnceAnOperatorHasDiscardedIt) {
   old_->PassLossWindow();
   EXPECT_THAT(bucket_->KeysContaining(later_), testing::Not(testing::IsEmpty()));
 
-  EXPECT_EQ(Discard(/*validate_only=*/false).DebugString(), preview.DebugString());
+  EXPECT_THAT(preview.effect().DebugString(), HasSubstr("up to 15 records"));
+  const std::string token = std::exchange(*preview.mutable_effect()->mutable_consent_token(), "");
+  EXPECT_EQ(Discard(/*validate_only=*/false, token).DebugString(), preview.DebugString());
   old_->PassLossWindow();
   EXPECT_THAT(bucket_->KeysContaining(later_), testing::IsEmpty());
   EXPECT_THAT(Discard(/*validate_only=*/false).keys(), testing::IsEmpty());

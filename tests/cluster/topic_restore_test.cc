@@ -89,6 +89,49 @@ TEST_F(TopicRestore, BringsADeletedTopicBackForGood) {
   EXPECT_EQ(site.Read("orders"), Numbers(0, 40));
 }
 
+TEST_F(TopicRestore, PassesOverARecreatedTopicUntilThatHasRecordsToo) {
+  old_->DeleteTopic("orders");
+  ASSERT_TRUE(old_->cluster.CreateTopic("orders", 1, 3, {}));
+  old_->PassLossWindow();
+  EXPECT_THAT(Site(2, CopyOfBucket()).Restore(/*validate_only=*/true).warnings(),
+              testing::Contains(HasSubstr("Another topic of that name has 10 offsets")));
+  Complete(RequestFor("orders", "saved"));
+  EXPECT_EQ(old_->Read("saved"), Numbers(0, 10));
+
+  old_->Produce("orders", Numbers(0, 3));
+  old_->PassLossWindow();
+  EXPECT_THAT(WhyNot(RequestFor("orders", "other")), HasSubstr("2 different topics with records"));
+}
+
+TEST_F(TopicRestore, AndThatOfAClusterNameWhoProcessesRecordsAgain) {
+  ASSERT_TRUE(old_->cluster.CreateTopic("scratch", 1, 3, {{"remote.storage.enable", "false"}}));
+  auto route = Named<admin::v1::CreateRouteRequest>("routes/copy");
+  route.set_source("orders");
+  route.add_rules()->set_target("scratch");
+  route.mutable_rules(0)->set_pattern(R"({"value": [1]})");
+  ASSERT_TRUE(old_->changes.Change("Routes/CreateRoute", route));
+  auto queue = Named<admin::v1::SeekGroupRequest>("groups/workers");
+  queue.add_topics("orders");
+  queue.set_offset(7);
+  queue.set_is_share_group(true);
+  old_->Call<admin::v1::SeekGroupResponse>("Groups/SeekGroup", queue);
+  old_->PassLossWindow();
+  const auto lines = [](const auto& readers) {
+    Values all;
+    for (const admin::v1::RestoredReader& each : readers) {
+      all.push_back(each.name() + " " + std::to_string(each.offset_count()));
+      for (const std::string& topic : each.empty_topics()) all.back() += " without " + topic;
+    }
+    return all;
+  };
+  EXPECT_THAT(lines(Site(2, CopyOfBucket()).Restore(/*validate_only=*/true).readers()),
+              testing::UnorderedElementsAre("billing 6", "workers 3", "copy 0 without scratch"));
+
+  old_->DeleteTopic("orders");
+  EXPECT_THAT(lines(Complete(RequestFor("orders")).readers()),
+              testing::IsSupersetOf({"workers 10", "copy 10"}));
+}
+
 TEST_F(TopicRestore, BringsAnEmptiedTopicBackUnderAnotherName) {
   const WallTime emptied_at = old_->Now();
   old_->Trim("orders", 10);

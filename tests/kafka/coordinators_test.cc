@@ -656,6 +656,30 @@ TEST_F(CoordinatorsTest, AShareGroupOutlivesAKillAndAnOperatorMovesAndDeletesIt)
   EXPECT_EQ(Commit(Find(kGroup), 1), "NONE");
 }
 
+TEST_F(CoordinatorsTest, AnAbortSparesTheTransactionAfterTheOneThatWasShown) {
+  EXPECT_EQ(Produce(0, 12), "NONE");
+  v1::AbortTransactionRequest request;
+  request.set_name("transactions/t");
+  request.set_validate_only(true);
+  const v1::Effect effect =
+      Admin<v1::AbortTransactionResponse>("Transactions/AbortTransaction", request)
+          .value()
+          .effect();
+  ASSERT_EQ(effect.losses_size(), 1);
+  EXPECT_EQ(End(true), "NONE");
+  Settle();
+  EXPECT_EQ(Produce(1, 12), "NONE");
+  request.set_validate_only(false);
+  request.set_consent_token(effect.consent_token());
+  std::string reason;
+  cluster_.admin().Call<v1::AbortTransactionResponse>(
+      "Transactions/AbortTransaction", request,
+      [&](auto got) { reason = got ? "OK" : got.error().reason; });
+  Settle();
+  EXPECT_EQ(reason, "CONSENT_REQUIRED");
+  EXPECT_EQ(End(true), "NONE");
+}
+
 TEST_F(CoordinatorsTest, AnOperatorAbortsWhatHangs) {
   EXPECT_EQ(Produce(0, 12), "NONE");
   v1::GetTransactionRequest named;

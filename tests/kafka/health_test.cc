@@ -169,6 +169,7 @@ class Transactions : public HealthTest {
     const auto aborted = Admin<v1::AbortHangingTransactionsResponse>(
         "Transactions/AbortHangingTransactions", request);
     if (!aborted) return "failed: " + aborted.error().reason;
+    EXPECT_EQ(aborted->effect().losses().empty(), aborted->hanging().empty());
     std::string ids;
     for (const auto& each : aborted->hanging()) ids += each.transactional_id();
     return ids;

@@ -97,9 +97,10 @@ TEST_F(Cutover, PromotesATopicThatIsYoungerThanTheLastRound) {
 TEST_F(Cutover, PromotesNothingWhileATopicWouldStayBehind) {
   for (Region* region : {&east_, &west_}) region->CreateTopic("taken");
   StartMirror();
-  v1::PromoteMirrorRequest request;
-  request.set_name(Describe(west_).mirror().name());
-  EXPECT_THAT(PROMOTE_REFUSAL, HasSubstr("topic taken would stay behind"));
+  const auto refused = west_.Try<v1::PromoteMirrorResponse>(
+      "Mirrors/PromoteMirror", Named<v1::PromoteMirrorRequest>(kMirror));
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("topic taken would stay behind"));
   EXPECT_EQ(Describe(west_).topics(0).state(), v1::MirrorTopic::STATE_MIRRORING);
   UpdateMirror([](v1::MirrorSpec& spec) { spec.add_excluded_topics("taken"); });
   Promote(west_);

@@ -75,7 +75,9 @@ class GapTest : public TieringTest {
     using Response = admin::v1::DiscardLostRecordsResponse;
     const auto lost = Call<Response>(cluster_.admin(), "Tiering/DiscardLostRecords", request);
     request.set_validate_only(false);
-    *request.mutable_ranges() = lost.ranges();
+    EXPECT_EQ(lost.effect().losses().empty() ? 0 : lost.effect().losses(0).count(),
+              lost.record_count());
+    request.set_consent_token(lost.effect().consent_token());
     Call<Response>(cluster_.admin(), "Tiering/DiscardLostRecords", request);
     return lost.record_count();
   }
