@@ -160,12 +160,16 @@ void Producers::Enqueue(ProducerId id, const Producer& producer) {
   ByLast& queue = QueueOf(producer);
   queue.insert_or_assign(queue.end(), producer.last, id);
   if (queue.size() <= kProducersMax) return;
-  const ProducerId oldest = queue.begin()->second;
-  CHECK(oldest != id);
-  evicted_.Add({oldest, LatestTimeOf(by_id_.at(oldest)), changed_end_},
+  // The eviction of a producer whose clock is ahead would refuse the present records of others.
+  constexpr int kCandidates = 100;
+  const auto time_of = [this](const auto& each) { return LatestTimeOf(by_id_.at(each.second)); };
+  const auto oldest =
+      std::ranges::min_element(queue.begin(), std::next(queue.begin(), kCandidates), {}, time_of);
+  CHECK(oldest->second != id);
+  evicted_.Add({oldest->second, time_of(*oldest), changed_end_},
                sights_.empty() ? Offset(0) : sights_.back().end);
-  by_id_.erase(oldest);
-  queue.erase(queue.begin());
+  by_id_.erase(oldest->second);
+  queue.erase(oldest);
 }
 
 void Producers::Forget(Instant now, Duration after,

@@ -198,6 +198,14 @@ class CrowdedProducers : public testing::Test {
       }
     }
   }
+  // So many that the next eviction has no other choice.
+  void WriteAhead(WallTime time) {
+    for (int i = 0; i < 100; ++i) {
+      BatchHeader ahead = Next(next_id_++, 0);
+      ahead.max_timestamp = time;
+      Write(ahead);
+    }
+  }
   std::string_view OutcomeOf(const BatchHeader& header) const {
     const auto judged = producers_.Judge(header, Producers::Strangers::kBeginAnywhere);
     if (!judged) return NameOf(judged.error().code);
@@ -232,6 +240,15 @@ TEST_F(CrowdedProducers, RejectTheRetryOfAnEvictedOneAndAcceptItsNextBatch) {
   EXPECT_EQ(OutcomeOf(From(next_id_, 0, 0, 0)), "new") << "a later producer may have old records";
 }
 
+TEST_F(CrowdedProducers, KeepOneWhoseClockIsAheadSoThatOthersCanWrite) {
+  BatchHeader ahead = Next(50, 0);
+  ahead.base_timestamp = ahead.max_timestamp = {1'000'000};
+  Write(ahead);
+  WriteCrowd(1);
+  EXPECT_EQ(OutcomeOf(ahead), "duplicate");
+  EXPECT_EQ(OutcomeOf(Next(1, 0)), "new");
+}
+
 TEST_F(CrowdedProducers, RejectThatRetryAfterARestartAndOnANewReplica) {
   const BatchHeader retry = Write(Next(1, 0));
   WriteCrowd(1);
@@ -250,15 +267,14 @@ TEST_F(CrowdedProducers, RejectThatRetryWhereTheLeaderStampsBatches) {
   retry.attributes = records::kAppendTimeBit;
   retry.base_timestamp = {kHourMs};
   Write(retry);
+  WriteAhead(WallTime{2000 * kHourMs});
   WriteCrowd(1);
   retry.max_timestamp = {end_};
   EXPECT_EQ(OutcomeOf(retry), "POLICY_VIOLATION");
 }
 
 TEST_F(CrowdedProducers, LetATimestampFromTheFutureExpireWhileEvictionsGoOn) {
-  BatchHeader ahead = Next(2, 0);
-  ahead.max_timestamp = WallTime{1000 * kHourMs};
-  Write(ahead);
+  WriteAhead(WallTime{1000 * kHourMs});
   WriteCrowd(1);
   for (int64_t hour = 0; hour < 24; ++hour) {
     producers_.Forget(At(hour * kHourMs), kDay);
