@@ -31,7 +31,10 @@ class Standalone(unittest.TestCase):
     def test_refuses_one_of_several_brokers(self) -> None:
         for variables in (
             f"{ZOOKEEPER} KAFKA_BROKER_ID=2",
+            ZOOKEEPER,
+            f"{ZOOKEEPER} KAFKA_BROKER_ID=10",
             f"{ZOOKEEPER} KAFKA_BROKER_ID=103",
+            f"{ZOOKEEPER} KAFKA_BROKER_ID=1 KAFKA_DEFAULT_REPLICATION_FACTOR=3",
             f"{ZOOKEEPER} KAFKA_BROKER_ID=1 KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=3",
             f"{DYNAMIC}127.0.0.1:1,127.0.0.1:2 KAFKA_NODE_ID=1",
             f"{DYNAMIC}127.0.0.1:1 KAFKA_NODE_ID=2",
@@ -44,7 +47,7 @@ class Standalone(unittest.TestCase):
 
     def test_starts_a_single_broker(self) -> None:
         for variables in (
-            ZOOKEEPER,
+            f"{ZOOKEEPER} KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1",
             f"{ZOOKEEPER} KAFKA_BROKER_ID=1 KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1",
             f"{ZOOKEEPER} KAFKA_BROKER_ID=0",
             f"{ZOOKEEPER} KAFKA_BROKER_ID=1001",
