@@ -7,11 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "common/edge/methods.h"
-#include "common/host/homebound.h"
 #include "common/security/identity.h"
 #include "storage/features/mirroring/schemas/registry_request.h"
 #include "storage/features/mirroring/schemas/schema_copier.h"
+#include "storage/shard/call_own.h"
 
 namespace weir::mirror {
 
@@ -70,15 +69,7 @@ host::Task<Answer<Response>> CallAsMirror(const storage::ShardCore* core, std::s
       .identity = std::make_shared<const security::Identity>(security::Identity{
           .principal = "Mirror:" + mirror,
           .process = security::ProcessIdentity{.id = core->node->node_id().value()}})};
-  co_return co_await host::Await<Answer<Response>>([&](auto done) {
-    host::Reply read = [done = std::move(done)](const host::CallStatus& status,
-                                                const Pieces& bytes) mutable {
-      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
-      done(coordinator::Peers::Decoded<Response>(Join(bytes)));
-    };
-    core->call_own(caller, method, Join(edge::Encode(request)),
-                   host::Homebound(core->host.strand, std::move(read)));
-  });
+  co_return co_await storage::CallOwn(core, caller, method, std::move(request));
 }
 
 class OwnRegistry : public LocalRegistry {

@@ -4,6 +4,7 @@
 #include "common/base/excerpt.h"
 #include "common/metadata/topic_name.h"
 #include "storage/shard/ask_controller.h"
+#include "storage/shard/call_own.h"
 
 namespace weir::route_admin {
 namespace {
@@ -46,18 +47,10 @@ Answer<metadata::Route> RouteDirectory::Find(const host::Caller& caller, std::st
 
 host::Task<Answer<admin::v1::SearchRecordsResponse>> RouteDirectory::Search(
     host::Caller caller, admin::v1::SearchRecordsRequest request) const {
-  using Response = admin::v1::SearchRecordsResponse;
   const auto slot = client_.reads().Acquire();
   if (!slot) co_return std::unexpected(slot.error());
-  co_return co_await host::Await<Answer<Response>>([&](auto done) {
-    host::Reply read = [done = std::move(done)](const host::CallStatus& status,
-                                                const Pieces& bytes) mutable {
-      if (!status.ok()) return done(std::unexpected(edge::ToRefusal(status)));
-      done(coordinator::Peers::Decoded<Response>(Join(bytes)));
-    };
-    core_->call_own(caller, admin::v1::Records::kSearchRecords, Join(edge::Encode(request)),
-                    host::Homebound(core_->host.strand, std::move(read)));
-  });
+  co_return co_await storage::CallOwn(core_, caller, admin::v1::Records::kSearchRecords,
+                                      std::move(request));
 }
 
 host::Task<Answer<LogIndex>> RouteDirectory::Change(node::v1::ChangeRouteRequest request) const {
