@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <map>
 #include <vector>
 
@@ -62,7 +63,7 @@ std::string UniqueGuidOf(const State& state, std::string_view context,
   if (schema.references().empty()) return bytes;
   // Schemas are numbered in the order of the walk, because ids differ between contexts.
   std::map<SchemaKey, int64_t> numbers;
-  std::vector<SchemaKey> walked;
+  std::deque<SchemaKey> walked;
   const auto add_references = [&](const admin::v1::Schema& from, std::string_view own_context) {
     bytes += BigEndian(from.references_size());
     for (const auto& reference : from.references()) {
@@ -76,7 +77,7 @@ std::string UniqueGuidOf(const State& state, std::string_view context,
   };
   add_references(schema, context);
   for (size_t next = 0; next < walked.size(); ++next) {
-    const SchemaKey key = walked[next];
+    const SchemaKey& key = walked[next];
     bytes += Delimited(StoredAt(state, key).fingerprint());
     add_references(StoredAt(state, key).schema(), key.context);
   }
