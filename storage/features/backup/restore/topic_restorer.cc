@@ -258,7 +258,7 @@ host::Task<Answer<TopicRestorer::Source>> TopicRestorer::FindSource(Request requ
   }
   Source source{saved->backup, *std::move(backup), saved->id};
   for (const SavedTopic& other : topics) {
-    if (other.id != saved->id) source.others.push_back(other);
+    if (other.id != saved->id && other.offset_count > 0) source.others.push_back(other);
   }
   co_return source;
 }
