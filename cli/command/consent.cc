@@ -18,7 +18,7 @@ int AskForConsent(const Common& common, std::span<const admin::v1::Effect> effec
     for (const auto& loss : effect.losses()) Complain("this " + loss.description());
     for (const auto& each : effect.dependents()) Complain("warning: " + each.description());
   }
-  if (is_required) return Confirmed(common, "nothing was changed", question.text);
+  if (is_required) return Confirmed(common, "this was not done", question.text);
   return question.asks == Asks::kIfAttended ? ConfirmedIfAttended(common, question.text) : kOk;
 }
 

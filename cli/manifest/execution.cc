@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iostream>
+#include <iterator>
 #include <memory>
 #include <span>
 #include <utility>
@@ -73,7 +74,14 @@ void NoteEffect(const admin::Effect& effect, Batch batch) {
   first.consent_token = effect.consent_token();
   for (const auto& loss : effect.losses()) {
     // An earlier manifest brings ACLs back.
-    if (loss.resource() == consent::kAcls || first.foreseen.contains(loss.resource())) continue;
+    if (loss.resource() == consent::kAcls) continue;
+    if (first.foreseen.contains(loss.resource())) {
+      // The cluster's description continues the plan's with figures.
+      for (std::string& each : first.losses) {
+        if (loss.description().starts_with(each)) each = loss.description();
+      }
+      continue;
+    }
     const auto owner = std::ranges::find_if(
         batch, [&](const Change& each) { return "topics/" + each.id.name == loss.resource(); });
     (owner == batch.end() ? first : *owner).losses.push_back(loss.description());
@@ -172,7 +180,10 @@ class Execution {
     if (sent || !NeedsNewConsent(sent.error())) co_return sent;
     const auto preview = co_await Send(batch, /*is_preview=*/true);
     if (!preview) co_return preview;
-    Complain(HeadingOf(batch.front()) + ": " + kChangedSincePreview);
+    const bool was_previewed =
+        !batch.front().consent_token.empty() && batch.front().foreseen.empty();
+    Complain(HeadingOf(batch.front()) + ": " +
+             (was_previewed ? kChangedSincePreview : "the cluster can preview this only now"));
     const admin::Effect effect = EffectIn(batch.front().call.method, *preview);
     if (AskForConsent(common_, {&effect, 1}, {"Go on?", Asks::kAlways}) != kOk) co_return sent;
     batch.front().consent_token = effect.consent_token();
@@ -202,7 +213,10 @@ class Execution {
       co_return true;
     }
     const client::Failure& failure = sent.error();
-    if (AwaitsClusterSettings(batch.front(), failure)) co_return true;
+    if (Change& first = batch.front(); AwaitsClusterSettings(first, failure)) {
+      std::ranges::copy(first.losses_unless_validated, std::back_inserter(first.losses));
+      co_return true;
+    }
     // The refusal of a batch does not say whose rule it is about.
     if (only_validates_ && batch.size() > 1 && !failure.is_transient() &&
         !failure.is_access_error() && failure.reason != "SECURITY_DISABLED") {

@@ -9,6 +9,7 @@
 #include "common/base/concat.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/config_definition.h"
+#include "common/metadata/share_config.h"
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 
@@ -103,7 +104,8 @@ std::vector<Loss> TopicHazards(const TopicAtRisk& topic, const SettingLookup& be
         Concat(deletes, " beyond ", Counted(is.retention_bytes, "byte"), " in a partition"));
   }
   if (is.overwritten_ms < was.overwritten_ms) {
-    add(kRecords, "min.compaction.lag.ms", deletes + " whose key has a later record");
+    add(kRecords, "min.compaction.lag.ms",
+        deletes + " that have no key, or whose key has a later record");
   }
   // A topic that begins to be compacted has the loss above.
   if (was.tombstone_ms != kUnlimited && is.tombstone_ms < was.tombstone_ms) {
@@ -163,6 +165,30 @@ std::vector<Loss> ClusterHazards(const metadata::Image& before, const metadata::
             ", with the deleted topics and records that only they have");
   }
   return losses;
+}
+
+std::vector<Loss> QueueHazards(const metadata::Image& before, const metadata::Image& after,
+                               const std::string& queue) {
+  const metadata::ShareGroupConfig was = metadata::ShareGroupConfigOf(before, queue);
+  const metadata::ShareGroupConfig is = metadata::ShareGroupConfigOf(after, queue);
+  const bool drops = is.dead_letter_topic.empty();
+  const bool empties = was.copies_to_dead_letter && !is.copies_to_dead_letter;
+  if (was.dead_letter_topic.empty() || (!drops && !empties)) return {};
+  return {{.kind = kSkippedRecords,
+           .resource = queue.empty() ? "configs/cluster" : "queues/" + queue,
+           .description = Concat("makes ", queue.empty() ? "queues" : "queue " + queue,
+                                 drops ? " drop" : " give up the contents of",
+                                 " the records whose dead letters are not written yet"),
+           .setting = drops ? metadata::kDeadLetterTopicKey
+                            : "errors.deadletterqueue.copy.record.enable"}};
+}
+
+Loss KeyOrderLoss(const std::string& topic) {
+  return {.kind = kKeyOrder,
+          .resource = "topics/" + topic,
+          .description = "moves keys of the compacted topic " + topic +
+                         " to other partitions, so that nothing can replace or delete their "
+                         "present values"};
 }
 
 }  // namespace weir::consent

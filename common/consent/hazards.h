@@ -53,4 +53,11 @@ std::vector<Loss> TopicHazards(const metadata::Image& before, const metadata::Im
 // Those of the settings that only the cluster has. Their `value` is in milliseconds.
 std::vector<Loss> ClusterHazards(const metadata::Image& before, const metadata::Image& after);
 
+// Of one queue, or with an empty id of all that follow the cluster's defaults.
+std::vector<Loss> QueueHazards(const metadata::Image& before, const metadata::Image& after,
+                               const std::string& queue);
+
+// Of more partitions for a compacted topic.
+Loss KeyOrderLoss(const std::string& topic);
+
 }  // namespace weir::consent

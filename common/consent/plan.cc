@@ -72,6 +72,11 @@ void Plan::BindAtMost(std::string_view subject, int64_t value) {
   Bind(subject, std::max(value, Pin(subject, value)));
 }
 
+void Plan::BindAtMostDouble(std::string_view subject, int64_t count) {
+  const int64_t shown = Pin(subject, count);
+  if (count - (count / 2) > shown) Bind(subject, count);
+}
+
 int64_t Plan::Pin(std::string_view subject, int64_t now) {
   const uint64_t key = HashOf(subject);
   return facts_[key] = shown_ && shown_->contains(key) ? shown_->at(key) : now;

@@ -73,6 +73,9 @@ class Plan {
   void Bind(std::string_view subject, std::string_view value);
   // The confirmation is refused if `value` is above the preview's.
   void BindAtMost(std::string_view subject, int64_t value);
+  // For a count that grows on a busy topic, and that the change cannot leave at the preview's. The
+  // confirmation is refused if it has more than doubled, so also if it was 0.
+  void BindAtMostDouble(std::string_view subject, int64_t count);
   // For a target that moves, such as the end of a busy partition. It returns and binds what the
   // preview had, or `now` if there was none.
   int64_t Pin(std::string_view subject, int64_t now);

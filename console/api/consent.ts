@@ -28,7 +28,9 @@ export class Consent {
   readonly dryRun: Call = async (method, request) => {
     const response = await call(method, { ...request, validate_only: true }, this.signal);
     const { effect } = response as { effect?: Effect };
-    if (effect) this.previewed.push({ method, request: JSON.stringify(request), effect });
+    if (effect?.consent_token) {
+      this.previewed.push({ method, request: JSON.stringify(request), effect });
+    }
     return response;
   };
 

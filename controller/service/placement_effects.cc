@@ -69,7 +69,8 @@ void PlanDrainNode(const AdminCalls& calls, const host::Caller& caller,
     ++named;
     plan.Add(consent::Dependent{
         Concat("topics/", topic, "/partitions/", id.index),
-        Concat(topic, '/', id.index, " has no complete copy online, and stays on node ", node,
+        Concat("partition ", topic, '/', id.index,
+               " has no complete copy online, and stays on node ", node,
                " until one returns, or an unclean election gives up its records")});
   }
   if (others == 0) return;

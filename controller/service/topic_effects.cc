@@ -93,12 +93,7 @@ void PlanAddPartitions(const AdminCalls& calls, const host::Caller& /*caller*/,
   const metadata::Topic* topic =
       calls.tip().TopicNamed(std::get<decide::AddPartitions>(command).topic);
   if (topic == nullptr || !metadata::TopicConfigOf(calls.tip(), topic->id).is_compacted) return;
-  AddOfTopic(*topic,
-             {.kind = consent::kKeyOrder,
-              .description = "moves keys of the compacted topic " + topic->name +
-                             " to other partitions, so that nothing can replace or delete their "
-                             "present values"},
-             plan);
+  AddOfTopic(*topic, consent::KeyOrderLoss(topic->name), plan);
 }
 
 void PlanUpdateConfigs(const AdminCalls& calls, const host::Caller& caller,
@@ -113,6 +108,10 @@ void PlanUpdateConfigs(const AdminCalls& calls, const host::Caller& caller,
   } else if (change->scope == metadata::ConfigScope::kCluster) {
     for (auto& loss : consent::ClusterHazards(tip, after)) plan.Add(std::move(loss));
     if (TouchesTopics(*change)) AddOfAllTopics(calls, caller, after, plan);
+    for (auto& loss : consent::QueueHazards(tip, after, "")) plan.Add(std::move(loss));
+  } else if (change->scope == metadata::ConfigScope::kGroup) {
+    for (auto& loss : consent::QueueHazards(tip, after, change->resource))
+      plan.Add(std::move(loss));
   }
 }
 

@@ -382,6 +382,7 @@ host::Task<Answer<v1::DeleteGroupResponse>> Delete(Coordination with,
   for (const auto& [partition, offset] : positions->committed) {
     BindTopic(with.desk->image(), partition.topic, *plan);
   }
+  if (depth) plan->BindAtMostDouble("depth", *depth);
   plan->BindAtMost("partitions", std::ssize(positions->committed));
   AddGroupDeletion({AsText(id), positions->is_share_group}, std::ssize(positions->committed), depth,
                    *plan);

@@ -121,10 +121,10 @@ class Manifests(ManifestCase):
         self.sh("seq 3 | weir produce loss-a; seq 2 | weir produce loss-b")
         self.write("loss.yaml", "kind: topic\nname: loss-a")
         self.refused("weir apply -f loss.yaml", 0, "keeps what the file does not list: retention")
-        shorter = "records of loss-a older than 7d (it has up to 3 records)"
+        shorter = "records of loss-a that are older than 7d: it has 3 records"
         self.refused("weir apply -f loss.yaml --prune config", 2, shorter)
         self.write("default.yaml", "kind: cluster\nconfig: {log.retention.hours: 1}")
-        self.refused("weir apply -f default.yaml", 2, "records of loss-b older than 1h")
+        self.refused("weir apply -f default.yaml", 2, "records of loss-b that are older than 1h")
         self.refused("weir apply -f default.yaml --prune topic --yes", 1, "define none of it")
         self.write("empty.yaml", "")
         self.refused("weir apply -f loss.yaml -f empty.yaml --prune topic -y", 2, "empty.yaml:1: ")
@@ -134,12 +134,26 @@ class Manifests(ManifestCase):
 
         self.write("loss.yaml", "kind: topic\nname: loss-a\nconfig: {retention.ms: -1}")
         prune = "weir apply -f loss.yaml --prune topic:loss-*"
-        question = "destroy all records of loss-b (it has up to 2 records)?"
+        question = "This deletes loss-b with 2 records. Apply 1 change?"
         Person(self.stage, prune).sees(question).types("n\n").ends(1)
         self.assertEqual(len(self.exported("'topic:loss-*'")), 2)
         Person(self.stage, prune).sees(question).types("y\n").ends()
         (left,) = self.exported("'topic:loss-*'")
         self.assertEqual((left["name"], left["config"]), ("loss-a", {"retention.ms": -1}))
+
+    def test_a_loss_is_shown_although_the_cluster_cannot_validate_it_yet(self):
+        self.sh("weir topic create late; seq 3 | weir produce late")
+        self.addCleanup(self.sh, "weir topic delete late --yes")
+        self.sh("weir config set max.compaction.lag.ms=7d")
+        self.addCleanup(self.sh, "weir config reset max.compaction.lag.ms")
+        self.write(
+            "late.yaml",
+            "kind: cluster\nconfig: {max.compaction.lag.ms: 30d}\n---\n"
+            "kind: topic\nname: late\nconfig: {min.compaction.lag.ms: 10d, retention.ms: 1d}",
+        )
+        self.refused("weir apply -f late.yaml --dry-run", 0, "the cluster cannot validate 1 yet")
+        self.refused("weir apply -f late.yaml", 2, "records of late that are older than 1d")
+        self.assertIn("604800000", self.sh("weir config get | grep ^max.compaction.lag.ms"))
 
 
 class SecureManifests(ManifestCase):

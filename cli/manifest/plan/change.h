@@ -102,6 +102,8 @@ struct Change {
   // What cannot be brought back by applying an earlier manifest.
   // Each completes "This ...". The cluster names them when it validates the change.
   std::vector<std::string> losses;
+  // They count if the cluster cannot validate the change before the earlier ones are made.
+  std::set<std::string> losses_unless_validated;
   // Groups, queues and routes that the losses affect.
   std::vector<std::string> dependents;
   std::string consent_token;

@@ -114,13 +114,22 @@ TEST_F(Planning, NamesALossThatOnlyTwoChangesTogetherCause) {
               "! deletes the records of a that are older than 1d");
 }
 
+TEST_F(Planning, ForeseesThatMorePartitionsFollowCompaction) {
+  Has("{kind: topic, name: a, partitions: 1}");
+  EXPECT_SAYS(Apply("{kind: topic, name: a, partitions: 3, config: {cleanup.policy: compact}}"),
+              "! moves keys of the compacted topic a");
+  EXPECT_SAYS(Apply("{kind: cluster, config: {cleanup.policy: compact}},"
+                    "{kind: topic, name: a, partitions: 3}"),
+              "! moves keys of the compacted topic a");
+}
+
 TEST_F(Planning, RefusesWhatCannotBeChanged) {
   const std::string route = "{kind: route, name: r, source: a, rules: [";
   const std::string one = "{target: b, pattern: {key: [x]}}";
   const std::string two = "{target: b, pattern: {key: [y]}}";
   Has("{kind: topic, name: a, partitions: 3, replicas: 3}," + route + one + "," + two + "]}");
   EXPECT_SAYS(Apply("{kind: topic, name: a,\npartitions: 2}"), "f:2: topic a has 3 partitions");
-  EXPECT_SAYS(Apply("{kind: topic, name: a,\nreplicas: 2}"), "destroys 1 of the 3 replicas");
+  EXPECT_SAYS(Apply("{kind: topic, name: a,\nreplicas: 2}"), "replicas: 3 -> 2");
   state_.topics["a"].least_replica_count = 1;
   state_.topics["a"].most_replica_count = 3;
   EXPECT_SAYS(Apply("{kind: topic, name: a, replicas: 3}"), "replicas: 1 to 3 -> 3");

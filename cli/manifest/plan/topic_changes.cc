@@ -106,30 +106,46 @@ SettingTexts RetentionAfter(const Object& live, SettingTexts settings, const Cha
   return settings;
 }
 
-// The two changes are separate calls, so what holds between them must not destroy records either.
-void OrderChangesOf(const Object& live, const TopicState& topic, Change& of_cluster,
-                    Change& of_topic) {
+// By the rules that the cluster applies too, but without figures.
+std::set<std::string> LostAfter(const Object& live, const TopicState& topic,
+                                const Change* of_cluster, const Change* of_topic) {
   const auto settings_after = [&](const Change* cluster, const Change* own) {
     return [settings = RetentionAfter(live, topic.inherited, cluster, own)](std::string_view key) {
       return settings.at(std::string(key));
     };
   };
-  const auto lost_after = [&](const Change* cluster, const Change* own) {
-    std::set<std::string> lost;
-    for (const consent::Loss& loss :
-         consent::TopicHazards({live.id.name, topic.is_tiered, topic.most_replica_count},
-                               settings_after(nullptr, nullptr), settings_after(cluster, own))) {
-      lost.insert(loss.description);
-    }
-    return lost;
-  };
-  std::set<std::string> lost = lost_after(&of_cluster, &of_topic);
-  if (!std::ranges::includes(lost, lost_after(&of_cluster, nullptr))) {
+  std::set<std::string> lost;
+  for (const consent::Loss& loss : consent::TopicHazards(
+           {live.id.name, topic.is_tiered, topic.most_replica_count},
+           settings_after(nullptr, nullptr), settings_after(of_cluster, of_topic))) {
+    lost.insert(loss.description);
+  }
+  return lost;
+}
+
+// The two changes are separate calls, so what holds between them must not destroy records either.
+void OrderChangesOf(const Object& live, const TopicState& topic, Change& of_cluster,
+                    Change& of_topic) {
+  std::set<std::string> lost = LostAfter(live, topic, &of_cluster, &of_topic);
+  if (!std::ranges::includes(lost, LostAfter(live, topic, &of_cluster, nullptr))) {
     of_topic.stage = Stage::kTopicsBeforeCluster;
-    lost.merge(lost_after(nullptr, &of_topic));
+    lost.merge(LostAfter(live, topic, nullptr, &of_topic));
   }
   of_topic.losses.assign(lost.begin(), lost.end());
   for (Change* each : {&of_cluster, &of_topic}) each->foreseen.insert("topics/" + live.id.name);
+}
+
+// The cluster's preview has this loss only if the topic is compacted already.
+void ForeseeKeyOrder(const Object& live, const TopicState& topic, const Change* of_cluster,
+                     const Change* of_topic, Change& growth) {
+  const auto is_compacted = [&](const Change* cluster, const Change* own) {
+    return RetentionAfter(live, topic.inherited, cluster, own)["cleanup.policy"].contains(
+        "compact");
+  };
+  if (is_compacted(nullptr, nullptr) || !is_compacted(of_cluster, of_topic)) return;
+  const consent::Loss loss = consent::KeyOrderLoss(live.id.name);
+  growth.losses.push_back(loss.description);
+  growth.foreseen.insert(loss.resource);
 }
 
 }  // namespace
@@ -177,10 +193,20 @@ void OrderSettingChanges(Planner& planner) {
     if (matters) changes[change.id] = &change;
   }
   const auto of_cluster = changes.extract({Kind::kCluster, ""});
-  if (!of_cluster) return;
+  for (Change& each : planner.plan.changes) {
+    if (each.call.method != "Topics/AddPartitions") continue;
+    ForeseeKeyOrder(*planner.state.Find(each.id), planner.state.topics.at(each.id.name),
+                    of_cluster ? of_cluster.mapped() : nullptr,
+                    changes.contains(each.id) ? changes.at(each.id) : nullptr, each);
+  }
   for (const auto& [id, of_topic] : changes) {
-    OrderChangesOf(*planner.state.Find(id), planner.state.topics.at(id.name), *of_cluster.mapped(),
-                   *of_topic);
+    const Object& live = *planner.state.Find(id);
+    const TopicState& topic = planner.state.topics.at(id.name);
+    if (of_cluster) {
+      OrderChangesOf(live, topic, *of_cluster.mapped(), *of_topic);
+    } else {
+      of_topic->losses_unless_validated = LostAfter(live, topic, nullptr, of_topic);
+    }
   }
 }
 

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
 #include <optional>
 #include <set>
 #include <utility>
@@ -14,12 +13,14 @@
 #include "common/consent/hazards.h"
 #include "common/host/sleep.h"
 #include "common/metadata/config_definition.h"
+#include "proto/admin/queues.pb.h"
 #include "proto/admin/restore.pb.h"
 #include "proto/admin/statistics.pb.h"
 #include "storage/features/consent/core/figures.h"
-#include "storage/features/consent/dependents.h"
 #include "storage/internal_client/lookups.h"
 #include "storage/shard/call_own.h"
+#include "storage/shard/result_by.h"
+#include "storage/shard/topic_dependents.h"
 
 namespace weir::consent {
 namespace {
@@ -27,20 +28,9 @@ namespace {
 namespace v1 = admin::v1;
 using storage::ShardCore;
 
-// Less than clients wait for one node. An operator must be able to lower min.insync.replicas while
-// a node hangs.
-constexpr Duration kPatience = std::chrono::seconds(3);
+// An operator lowers min.insync.replicas while nodes hang, and such a loss has no count anyway.
+constexpr Duration kDurabilityPatience = std::chrono::seconds(1);
 constexpr Duration kRetryPause = std::chrono::milliseconds(50);
-
-// What the tasks of one survey have found so far. They may outlive the call.
-struct Findings {
-  // In the order of the risks. An empty one is a risk to nothing.
-  std::vector<std::optional<Loss>> losses;
-  // Empty until the coordinators have responded.
-  std::optional<std::vector<Dependent>> groups = {};
-  Instant deadline;
-};
-using SharedFindings = std::shared_ptr<Findings>;
 
 const metadata::Topic* TopicOf(const metadata::Image& image, std::string_view resource) {
   constexpr std::string_view kPrefix = "topics/";
@@ -85,7 +75,7 @@ host::Task<std::optional<Loss>> CountBackups(const ShardCore* core, host::Caller
   risk.count = std::ranges::count_if(
       listed->backups(), [&](const auto& each) { return each.backed_up_at_ms() < kept_from; });
   if (risk.count == 0) co_return std::nullopt;
-  risk.description += Concat(": ", *risk.count, " of ", listed->backups_size(), " now");
+  risk.description += Concat(": up to ", *risk.count, " of ", listed->backups_size(), " now");
   co_return risk;
 }
 
@@ -104,39 +94,40 @@ host::Task<std::optional<Loss>> CountIdleGroups(const ShardCore* core, host::Cal
   co_return risk;
 }
 
-host::Task<bool> Measure(const ShardCore* core, host::Caller caller, SharedFindings findings,
-                         size_t place) {
+host::Task<std::optional<Loss>> CountAwaitedDeadLetters(const ShardCore* core, host::Caller caller,
+                                                        Loss risk) {
+  if (storage::CoordinatorsIn(core->image()).empty()) co_return std::nullopt;
+  if (!risk.resource.starts_with("queues/")) co_return risk;
+  v1::GetQueueRequest request;
+  request.set_name(risk.resource);
+  const auto queue = co_await storage::CallOwn(core, caller, v1::Queues::kGetQueue, request);
+  if (!queue && queue.error().code == ErrorCode::kGroupIdNotFound) co_return std::nullopt;
+  if (!queue || queue->backlog().depth() < 0) co_return risk;
+  risk.count = queue->backlog().awaiting_dead_letter();
+  if (risk.count == 0) co_return std::nullopt;
+  risk.description += ": " + Counted(*risk.count, "record");
+  co_return risk;
+}
+
+// Nothing for a risk to nothing.
+host::Task<std::optional<Loss>> Measure(const ShardCore* core, host::Caller caller, Loss risk,
+                                        Instant deadline) {
   co_await host::Yield(core->host.strand);
-  std::optional<Loss>& loss = findings->losses[place];
-  if (TopicOf(core->image(), loss->resource) != nullptr) {
-    loss = co_await CountRecords(core, caller, *loss, findings->deadline);
-  } else if (loss->kind == kBackups) {
-    loss = co_await CountBackups(core, caller, *loss);
-  } else if (loss->kind == kOffsets) {
-    loss = co_await CountIdleGroups(core, caller, *loss);
+  if (TopicOf(core->image(), risk.resource) != nullptr) {
+    co_return co_await CountRecords(core, caller, risk, deadline);
   }
-  co_return true;
+  if (risk.kind == kBackups) co_return co_await CountBackups(core, caller, risk);
+  if (risk.kind == kOffsets) co_return co_await CountIdleGroups(core, caller, risk);
+  if (risk.kind == kSkippedRecords) co_return co_await CountAwaitedDeadLetters(core, caller, risk);
+  co_return risk;
 }
 
-host::Task<bool> NameGroups(const ShardCore* core, host::Caller caller, SharedFindings findings,
-                            std::string topic) {
-  co_await host::Yield(core->host.strand);
-  findings->groups = co_await GroupsOn(core, caller, topic);
-  co_return true;
-}
-
-// The tasks go on after the deadline, but nobody waits for them.
-host::Task<bool> AllUntil(host::Strand* strand, Instant deadline,
-                          std::vector<host::Task<bool>> tasks) {
-  co_return co_await host::Await<bool>([&](auto done) {
-    auto first = std::make_shared<std::optional<decltype(done)>>(std::move(done));
-    const auto finish = [first] {
-      if (auto waiting = std::exchange(*first, std::nullopt)) (*waiting)(true);
-    };
-    strand->RunAt(deadline, finish);
-    host::Spawn<std::vector<bool>>(host::All(std::move(tasks)),
-                                   [finish](const std::vector<bool>&) { finish(); });
-  });
+// It runs beside the measurements, so it has their type.
+host::Task<std::optional<Loss>> FindDependents(const ShardCore* core, host::Caller caller,
+                                               metadata::Topic topic,
+                                               std::vector<Dependent>* found) {
+  *found = co_await DependentsOf(core, caller, topic);
+  co_return std::nullopt;
 }
 
 // Dependents are named for a change of one topic's records. A default of all topics has too many.
@@ -159,39 +150,38 @@ host::Task<Answer<void>> Survey(const ShardCore* core, host::Caller caller, v1::
     CO_RETURN_IF_ERROR(co_await host::Await<Answer<void>>(
         [&](auto done) { core->catalog->Await(index, std::move(done)); }));
   }
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the shard replaces its image.
   const metadata::Image image = core->image();
-  const auto findings = std::make_shared<Findings>();
-  findings->deadline = core->host.clock.Now() + kPatience;
-  std::vector<host::Task<bool>> tasks;
-  for (const auto& risk : risks.losses()) {
-    findings->losses.emplace_back(Loss{.kind = risk.kind(),
-                                       .resource = risk.resource(),
-                                       .description = risk.description(),
-                                       .setting = risk.setting(),
-                                       .value = risk.value()});
+  const bool has_counts = std::ranges::any_of(
+      risks.losses(), [](const auto& risk) { return risk.kind() != kDurability; });
+  const Instant deadline =
+      core->host.clock.Now() + (has_counts ? kSurveyPatience : kDurabilityPatience);
+  std::vector<host::Task<std::optional<Loss>>> tasks;
+  for (const auto& each : risks.losses()) {
+    const Loss risk{.kind = each.kind(),
+                    .resource = each.resource(),
+                    .description = each.description(),
+                    .setting = each.setting(),
+                    .value = each.value()};
+    tasks.push_back(storage::ResultBy<std::optional<Loss>>(
+        &core->host.strand, deadline, Measure(core, caller, risk, deadline), risk));
   }
-  for (size_t i = 0; i < findings->losses.size(); ++i) {
-    tasks.push_back(Measure(core, caller, findings, i));
+  std::vector<Dependent> dependents;
+  if (const auto only = OnlyTopicOf(image, risks)) {
+    tasks.push_back(FindDependents(core, caller, *only, &dependents));
   }
-  const std::optional<metadata::Topic> only = OnlyTopicOf(image, risks);
-  if (only) tasks.push_back(NameGroups(core, caller, findings, only->name));
-  co_await AllUntil(&core->host.strand, findings->deadline, std::move(tasks));
-
   bool loses_any = false;
-  for (const std::optional<Loss>& loss : findings->losses) {
+  for (const std::optional<Loss>& loss : co_await host::All(std::move(tasks))) {
     if (!loss) continue;
     loses_any = true;
     const metadata::Topic* topic = TopicOf(image, loss->resource);
     if (topic != nullptr) plan->Bind(loss->resource, topic->id.ToBytes());
+    if (loss->count)
+      plan->BindAtMostDouble(Concat("count ", loss->setting, ' ', loss->resource), *loss->count);
     plan->Add(*loss);
   }
-  if (!only || !loses_any) co_return Answer<void>();
-  for (Dependent& each : WritersAndRoutesOn(*core->access, caller, image, *only)) {
-    plan->Add(std::move(each));
-  }
-  for (Dependent& each : findings->groups.value_or(std::vector{UnknownGroupsOn(only->name)})) {
-    plan->Add(std::move(each));
-  }
+  if (!loses_any) co_return Answer<void>();
+  for (Dependent& each : dependents) plan->Add(std::move(each));
   co_return Answer<void>();
 }
 

@@ -21,6 +21,7 @@
 #include "storage/features/search/search_records.h"
 #include "storage/internal_client/internal_client.h"
 #include "storage/internal_client/record_count.h"
+#include "storage/shard/topic_dependents.h"
 
 namespace weir::record_service {
 namespace {
@@ -227,7 +228,8 @@ std::unexpected<Refusal> TrimFailure(const v1::PartitionError& error, std::strin
 
 // Records that arrive after the preview stay, and so do those of a partition that it did not have.
 Answer<v1::TrimRecordsResponse> PlanTrim(const v1::TrimRecordsRequest& request,
-                                         const TopicId& topic, const LeaderOffsetsResponse& found) {
+                                         const TopicId& topic, const LeaderOffsetsResponse& found,
+                                         const std::vector<consent::Dependent>& dependents) {
   constexpr std::string_view kUnchanged = "Nothing was deleted.";
   if (!found.unavailable().empty()) return TrimFailure(found.unavailable(0), kUnchanged);
   auto consent = consent::Plan::For(request, consent::Destroys::kByName);
@@ -259,6 +261,7 @@ Answer<v1::TrimRecordsResponse> PlanTrim(const v1::TrimRecordsRequest& request,
                                .count = count.value(),
                                .description = "deletes " + count.Text() + " of " +
                                               request.name().substr(request.name().find('/') + 1)});
+    for (const consent::Dependent& each : dependents) consent->Add(each);
   }
   const auto effect = consent->Settle();
   RETURN_IF_ERROR(effect);
@@ -292,9 +295,10 @@ host::Task<Answer<void>> ApplyTrim(const storage::InternalClient& client, const 
   co_return Answer<void>();
 }
 
-host::Task<Answer<v1::TrimRecordsResponse>> TrimRecords(storage::InternalClient client,
-                                                        host::Caller,
+host::Task<Answer<v1::TrimRecordsResponse>> TrimRecords(const storage::ShardCore* core,
+                                                        host::Caller caller,
                                                         v1::TrimRecordsRequest request) {
+  const storage::InternalClient& client = core->client;
   const auto selection =
       client.Select(request.name(), {request.partitions().begin(), request.partitions().end()});
   if (!selection) co_return std::unexpected(selection.error());
@@ -302,8 +306,14 @@ host::Task<Answer<v1::TrimRecordsResponse>> TrimRecords(storage::InternalClient 
   if (!valid) co_return std::unexpected(valid.error());
   std::optional<int64_t> timestamp_ms;
   if (request.has_timestamp_ms()) timestamp_ms = request.timestamp_ms();
-  auto plan =
-      PlanTrim(request, selection->topic, co_await client.AskOffsets(*selection, timestamp_ms));
+  // An application that trims behind itself waits for no coordinator.
+  std::vector<consent::Dependent> dependents;
+  if (request.validate_only() || !request.consent_token().empty()) {
+    dependents =
+        co_await consent::DependentsOf(core, caller, *core->image().topics.Find(selection->topic));
+  }
+  auto plan = PlanTrim(request, selection->topic,
+                       co_await client.AskOffsets(*selection, timestamp_ms), dependents);
   if (!plan || request.validate_only()) co_return plan;
   const auto applied = co_await ApplyTrim(client, selection->topic, *plan);
   if (!applied) co_return std::unexpected(applied.error());
@@ -320,7 +330,7 @@ host::Methods RecordsMethods(const storage::ShardCore& core, size_t shards) {
           edge::Serve(v1::Records::kSearchRecords, client, SearchRecords),
           edge::Serve(v1::Records::kDownloadRecord, client, DownloadRecord),
           edge::Serve(v1::Records::kProduceRecord, &core, ProduceRecord),
-          edge::Serve(v1::Records::kTrimRecords, client, TrimRecords)};
+          edge::Serve(v1::Records::kTrimRecords, &core, TrimRecords)};
 }
 
 }  // namespace weir::record_service

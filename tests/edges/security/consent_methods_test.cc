@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "tests/edges/security/consent_fixture.h"
@@ -104,7 +105,8 @@ const std::vector<Destruction> kDestructions = {
     {"Partitions/ReassignPartitions", "moves { name: 'topics/orders/partitions/0' replicas: 1 }",
      "deletes 2 replicas of orders in 1 partition, and leaves a partition with 1", true},
     {"Queues/PurgeQueue", "name: 'queues/workers'", "discards up to 5 unfinished records"},
-    {"Records/TrimRecords", "name: 'topics/orders' offset: 4", "deletes 4 records of orders"},
+    {"Records/TrimRecords", "name: 'topics/orders' offset: 4",
+     "deletes 4 records of orders\nroute copy reads orders\ngroup billing reads orders"},
     {"Roles/DeleteRole", "name: 'roles/clerks'", "deletes 1 ACL of role clerks"},
     {"Routes/DeleteRoute", "name: 'routes/copy'", "with its position in orders"},
     {"Routes/SkipRouteRecords", "name: 'routes/copy' ranges { start_offset: 0 end_offset: 1 }",
@@ -231,6 +233,17 @@ TEST_F(Confirmation, IsRefusedForATopicThatWasRecreated) {
     EXPECT_THAT(refused.status.message, HasSubstr("2 records"));
   }
   EXPECT_EQ(OffsetsOfOrders().log_start_offset(), 0);
+}
+
+TEST_F(Confirmation, OfADeletionIsRefusedOnceItsCountHasMoreThanDoubled) {
+  for (const auto& [topic, added, reason] : {std::tuple("payroll", 1, "CONSENT_REQUIRED"),
+                                             {"orders", 6, "CONSENT_REQUIRED"},
+                                             {"orders", 11, ""}}) {
+    const std::string request = std::string("name: 'topics/") + topic + "'";
+    const admin::v1::Effect effect = Preview("Topics/DeleteTopic", request);
+    Produce(added, topic);
+    EXPECT_EQ(CallAdmin(kAdmin, "Topics/DeleteTopic", request + With(effect)).reason(), reason);
+  }
 }
 
 TEST_F(Confirmation, IsRefusedIfAnAclMatchesThatWasNotShown) {

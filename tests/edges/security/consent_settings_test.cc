@@ -15,6 +15,7 @@
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/topic_config_table.h"
+#include "proto/admin/queues.pb.h"
 #include "tests/edges/security/consent_fixture.h"
 
 namespace weir::edges {
@@ -40,9 +41,28 @@ struct Hazard {
 const Settings kCompacted = {{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "86400000"}};
 
 const std::vector<Hazard> kHazards = {
-    {"cleanup.policy", {}, "compact", "deletes the records of orders whose key has a later record"},
+    {"cleanup.policy",
+     {},
+     "compact",
+     "deletes the records of orders that have no key, or whose key"},
     {"cleanup.policy", kCompacted, "", "deletes the records of orders that are older than 7d"},
     {"delete.retention.ms", kCompacted, "1000", "deletes the tombstones of orders after 1s"},
+    {"errors.deadletterqueue.copy.record.enable",
+     {{"errors.deadletterqueue.topic.name", "dlq.missing"}},
+     "false",
+     "give up the contents of the records whose dead letters are not written yet: 1 record"},
+    {"group.errors.deadletterqueue.copy.record.enable",
+     {{"group.errors.deadletterqueue.topic.name", "dlq.missing"}},
+     "false",
+     "makes queues give up the contents"},
+    {"errors.deadletterqueue.topic.name",
+     {{"errors.deadletterqueue.topic.name", "dlq.missing"}},
+     "",
+     "makes queue workers drop the records whose dead letters are not written yet: 1 record"},
+    {"group.errors.deadletterqueue.topic.name",
+     {{"group.errors.deadletterqueue.topic.name", "dlq.missing"}},
+     "",
+     "makes queues drop the records whose dead letters are not written yet"},
     {"min.compaction.lag.ms", kCompacted, "", "whose key has a later record: it has up to 5"},
     {"min.insync.replicas", {}, "1", "lets the failure of 1 replica lose acknowledged records"},
     {"min.insync.replicas",
@@ -82,15 +102,13 @@ confluent.key.subject.name.strategy confluent.schema.validation.context.name
 confluent.value.schema.validation confluent.value.subject.name.strategy connections.max.idle.ms
 consumer.assignment.interval.ms consumer.heartbeat.interval.ms consumer.session.timeout.ms
 default.replication.factor errors.deadletterqueue.auto.create.topics.enable
-errors.deadletterqueue.copy.record.enable errors.deadletterqueue.group.enable
-errors.deadletterqueue.topic.name errors.deadletterqueue.topic.name.prefix file.delete.delay.ms
+errors.deadletterqueue.group.enable errors.deadletterqueue.topic.name.prefix file.delete.delay.ms
 flush.messages flush.ms follower.replication.throttled.rate follower.replication.throttled.replicas
 group.consumer.assignment.interval.ms group.consumer.heartbeat.interval.ms
 group.consumer.max.assignment.interval.ms group.consumer.max.heartbeat.interval.ms
 group.consumer.max.session.timeout.ms group.consumer.max.size
 group.consumer.min.assignment.interval.ms group.consumer.min.heartbeat.interval.ms
 group.consumer.min.session.timeout.ms group.consumer.session.timeout.ms
-group.errors.deadletterqueue.copy.record.enable group.errors.deadletterqueue.topic.name
 group.initial.rebalance.delay.ms group.max.session.timeout.ms group.max.size
 group.min.session.timeout.ms group.share.assignment.interval.ms group.share.auto.offset.reset
 group.share.delivery.count.limit group.share.heartbeat.interval.ms group.share.isolation.level
@@ -167,7 +185,7 @@ Levels AllLevels() {
     add(each.key, "cluster", each);
   }
   for (const auto& each : metadata::GroupConfigDefinitions()) {
-    add(each.key, "groups/billing", *metadata::FindConfig(each.default_key));
+    add(each.key, "groups/workers", *metadata::FindConfig(each.default_key));
   }
   for (const auto& each : metadata::ClientMetricsConfigDefinitions()) {
     add(each.key, "clientMetrics/all", each);
@@ -252,12 +270,24 @@ class HazardousSetting : public ConsentTest, public testing::WithParamInterface<
     Must("Restores/CreateBackup", "");
     Wait(std::chrono::minutes(10));
   }
+  void RejectOneRecord() {
+    Must("Groups/SeekGroup",
+         "name: 'groups/workers' topics: 'orders' offset: 4 is_share_group: true");
+    const auto received =
+        Must("Queues/ReceiveRecords", "name: 'queues/workers' topic: 'orders' wait_ms: 5000")
+            .As<admin::v1::ReceiveRecordsResponse>();
+    ASSERT_EQ(received.records_size(), 1);
+    Must("Queues/AcknowledgeRecords",
+         "name: 'queues/workers' topic: 'orders' reject: '" + received.records(0).receipt() + "'");
+    Wait(std::chrono::seconds(5));
+  }
 };
 
 TEST_P(HazardousSetting, NeedsTheTokenOfItsPreview) {
   const auto& [hazard, level] = GetParam();
   if (hazard.key.contains("remote")) FillBucket();
   if (!hazard.before.empty()) Consent(kUpdate, Update(level, hazard.before));
+  if (hazard.key.contains("deadletter")) RejectOneRecord();
   const std::string request = Update(level, {{hazard.key, hazard.value}});
   const auto configs = cluster_.metadata().configs;
   const Received refused = CallAdmin(kAdmin, kUpdate, request);

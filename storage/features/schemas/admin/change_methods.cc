@@ -52,7 +52,8 @@ Answer<v1::Effect> EffectOf(const v1::DeleteSchemasRequest& request, const Comma
              Listed(planned.versions()), " of ", request.subject());
   if (!planned.destroyed_ids().empty()) {
     description += ", and destroys the ids " + Listed(planned.destroyed_ids()) +
-                   ", so records that carry one of them can no longer be decoded";
+                   ", so records that carry one of them can no longer be decoded, or are misread "
+                   "if an import or a mirror brings the same id";
   } else if (request.permanent()) {
     description += ", and destroys no id, because other versions have the same schemas";
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/features/consent/dependents.h"
+#include "storage/shard/topic_dependents.h"
 
 #include <algorithm>
 #include <utility>
@@ -14,6 +14,7 @@
 #include "proto/admin/coordinators.pb.h"
 #include "storage/internal_client/topic_readers.h"
 #include "storage/shard/call_own.h"
+#include "storage/shard/result_by.h"
 
 namespace weir::consent {
 namespace {
@@ -45,7 +46,9 @@ host::Task<Dependent> DescribeReader(const storage::ShardCore* core, host::Calle
                   Concat("reads ", topic, ", and has ", Counted(group->member_count(), "member")));
 }
 
-}  // namespace
+Dependent UnknownGroupsOn(const std::string& topic) {
+  return {"groups/-", "a coordinator did not respond, and its groups may read " + topic};
+}
 
 std::vector<Dependent> WritersAndRoutesOn(const access::AccessControl& access,
                                           const host::Caller& caller, const metadata::Image& image,
@@ -82,6 +85,7 @@ std::vector<Dependent> WritersAndRoutesOn(const access::AccessControl& access,
 
 host::Task<std::vector<Dependent>> GroupsOn(const storage::ShardCore* core, host::Caller caller,
                                             std::string topic) {
+  co_await host::Yield(core->host.strand);
   const storage::TopicReaders readers = co_await storage::FindReaders(core->peers, topic);
   std::vector<host::Task<Dependent>> calls;
   for (const std::string& id : readers.ids) {
@@ -89,14 +93,23 @@ host::Task<std::vector<Dependent>> GroupsOn(const storage::ShardCore* core, host
   }
   std::vector<Dependent> found = co_await host::All(std::move(calls));
   if (const auto more = std::ssize(readers.ids) - std::ssize(found); more > 0) {
-    found.push_back({"groups/-", Concat(topic, " is read by ", Counted(more, "more group"))});
+    found.push_back(
+        {"groups/-", Concat("topic ", topic, " is read by ", Counted(more, "more group"))});
   }
   if (!readers.unavailable_partitions.empty()) found.push_back(UnknownGroupsOn(topic));
   co_return found;
 }
 
-Dependent UnknownGroupsOn(const std::string& topic) {
-  return {"groups/-", "a coordinator did not respond, and its groups may read " + topic};
+}  // namespace
+
+host::Task<std::vector<Dependent>> DependentsOf(const storage::ShardCore* core, host::Caller caller,
+                                                metadata::Topic topic) {
+  std::vector<Dependent> found = WritersAndRoutesOn(*core->access, caller, core->image(), topic);
+  const std::vector<Dependent> groups =
+      co_await storage::ResultBy(&core->host.strand, core->host.clock.Now() + kSurveyPatience,
+                                 GroupsOn(core, caller, topic.name), {UnknownGroupsOn(topic.name)});
+  found.insert(found.end(), groups.begin(), groups.end());
+  co_return found;
 }
 
 }  // namespace weir::consent
