@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where logs begin and end, and from where on their records are kept.
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
+#include <charconv>
 #include <optional>
 #include <variant>
 
@@ -116,31 +115,26 @@ host::Task<int> Delete(Cluster& cluster, Common common, DeleteOptions options, T
   co_return kOk;
 }
 
-// "end": all that is committed.
-std::optional<TrimPoint> ParseBefore(const std::string& text) {
+// A number is an offset, and "end" is all that is committed.
+Result<TrimPoint> ParseBefore(const std::string& text, WallTime now) {
   if (text == "end") return int64_t{-1};
-  // Only a date with a time of day, which nobody mistakes for an offset.
-  if (text.contains(':')) {
-    const auto time = ParseMoment(text, WallTime());
-    return time && time->ms >= 0 ? std::optional<TrimPoint>(*time) : std::nullopt;
-  }
-  char* end = nullptr;
-  errno = 0;
-  const int64_t offset = std::strtoll(text.c_str(), &end, 10);
-  const bool is_number = !text.empty() && *end == '\0' && errno == 0 && offset >= 0;
-  return is_number ? std::optional<TrimPoint>(offset) : std::nullopt;
+  int64_t offset = -1;
+  const char* end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, offset).ptr == end && offset >= 0) return offset;
+  const auto time = ParseMoment(text, now);
+  if (time) return WallTime{std::max<int64_t>(time->ms, 0)};
+  return Fail(Error::Kind::kInvalid,
+              "--before takes end, an offset or a time: " + time.error().message);
 }
 
 int RunDelete(const Common& common, const DeleteOptions& options) {
-  auto before = ParseBefore(options.before);
-  if (!before) {
-    return Complain(
-        "'" + options.before +
-            "' is no offset; write a number, or end, or a time such as 2026-05-01T13:45:00Z",
-        kUsage);
+  // A mistake is reported without a cluster.
+  if (const auto before = ParseBefore(options.before, WallTime()); !before) {
+    return Complain(before.error().message, kUsage);
   }
   const auto trim = [&](Cluster& cluster, Common each, std::string topic) {
-    return Delete(cluster, each, {topic, options.partitions, options.before}, *before);
+    return Delete(cluster, each, {topic, options.partitions, options.before},
+                  *ParseBefore(options.before, cluster.host.clock.WallNow()));
   };
   return RunOnCluster(common, [&](Cluster& cluster) {
     return ForEachTopic(cluster, common, {options.topic}, trim);

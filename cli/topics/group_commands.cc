@@ -118,10 +118,8 @@ Result<void> SetDestination(const std::string& to, bool is_time, WallTime now,
   } else if (is_time) {
     return std::unexpected(moment.error());
   } else {
-    return Fail(
-        Error::Kind::kInvalid,
-        "--to takes start, end, an offset, or a time as in 2026-05-01T13:45:00Z or -90m; not '" +
-            to + "'");
+    return Fail(Error::Kind::kInvalid,
+                "--to takes start, end, an offset or a time: " + moment.error().message);
   }
   return {};
 }

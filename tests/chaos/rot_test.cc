@@ -153,7 +153,7 @@ TEST(Records, AreDeletedListedAndFoundByTime) {
   read = cluster.Weir({"consume", "kept"});
   EXPECT_TRUE(read.output == Lines(40, 150)) << read.output;
   for (const auto& [before, code, phrase] : std::vector<std::tuple<std::string, int, std::string>>{
-           {"151", 1, "what is committed"}, {"x", 2, "is no offset"}, {"-5", 2, "is no offset"}}) {
+           {"151", 1, "above its high watermark"}, {"x", 2, "an offset"}, {"-5", 2, "an offset"}}) {
     Ended refused = delete_before(before);
     EXPECT_EQ(refused.code, code) << refused.output;
     EXPECT_NE(refused.output.find(phrase), std::string::npos) << refused.output;
