@@ -93,7 +93,7 @@ class Workloads:
         weir.ask("config", "set", "remote.storage.enable=false")
         for topic, configs in TOPICS.items():
             weir.create(topic, PARTITIONS, weir.nodes, flushes=True, configs=configs)
-        weir.ask("config", "set", "weir.remote.loss.window.ms=10000")
+        weir.ask("config", "set", "weir.remote.loss.window.ms=10000", "--yes")
         weir.ask("config", "set", "--group", "workers", "share.auto.offset.reset=earliest")
         group = {"group.id": "followers", "auto.offset.reset": "earliest", "log_level": 3}
         self.consumer = confluent_kafka.Consumer(

@@ -46,7 +46,7 @@ class TieredCluster:
 
     def configure(self, topic: str, configs: Mapping[str, object]) -> None:
         settings = (f"{key}={value}" for key, value in configs.items())
-        self.weir.ask("topic", "configure", topic, *settings)
+        self.weir.ask("topic", "configure", topic, *settings, "--yes")
 
     def delete(self, topic: str) -> None:
         self.weir.delete(topic)

@@ -260,8 +260,8 @@ class WithCluster(Case):
         self.refused("weir topic create none -p 0", 1, "1 or more")
         self.refused("weir topic delete dear", 2, "give --yes")
         self.sh("seq 7 | weir produce dear")
-        self.refused("weir topic trim dear --before end", 2, "up to 7 records of dear")
-        self.refused("weir topic delete dear", 2, "dear with up to 7 records")
+        self.refused("weir topic trim dear --before end", 2, "deletes 7 records of dear")
+        self.refused("weir topic delete dear", 2, "dear with 7 records")
         Person(self.stage, "weir topic delete dear").sees("[y/N]").types("y\n").ends()
         self.assertNotIn("dear", self.topics())
 
@@ -273,7 +273,7 @@ class WithCluster(Case):
         delete = "weir group delete-offsets mover --topic left"
         self.refused("weir group delete-offsets mover", 2, "--topic")
         self.refused("weir group delete-offsets nobody --topic left", 1, "weir group list")
-        person = Person(self.stage, delete).sees("offsets of mover in 3 partitions of left")
+        person = Person(self.stage, delete).sees("of group mover in 3 partitions of left")
         person.sees("[y/N]").types("\n").ends(1)
         self.assertEqual(self.column(f"{delete} --dry-run", "committed"), [0, 4, 0])
         self.assertEqual(self.column(f"{delete} --partition 1", "committed"), [4])

@@ -37,7 +37,7 @@ class Queues(Case):
 
     def test_a_purge_needs_consent(self) -> None:
         self.create_queue("purged", 3)
-        self.refused("weir queue purge purged", 2, "(now 3); there is no terminal")
+        self.refused("weir queue purge purged", 2, "discards up to 3 unfinished records")
         self.assertEqual(self.column("weir queue purge purged --dry-run", "purged"), [3])
         self.assertEqual(self.depth("purged"), 3)
         self.sh("weir queue purge purged --yes")

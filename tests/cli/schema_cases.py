@@ -111,13 +111,13 @@ class Schemas(Case):
         self.assertEqual(
             self.column("weir schema delete doomed --version latest", "versions"), [[2]]
         )
-        Person(self.stage, "weir schema delete doomed").sees("[1] of doomed?").types("y\n").ends()
+        Person(self.stage, "weir schema delete doomed").sees("1 of doomed").types("y\n").ends()
         self.assertEqual(self.value("weir schema list doomed"), [])
         self.assertEqual(self.column("weir schema list doomed --deleted", "deleted"), [True])
 
         permanent = "weir schema delete doomed --permanent"
-        self.refused(permanent, 2, f"destroys the ids [{own}]")
-        Person(self.stage, permanent).sees(f"[{own}]").sees("[y/N]").types("n\n").ends(1)
+        self.refused(permanent, 2, f"destroys the ids {own},")
+        Person(self.stage, permanent).sees(f"ids {own},").sees("[y/N]").types("n\n").ends(1)
         self.sh(f"{permanent} --dry-run; weir schema get --id {own}")
         self.assertEqual(self.column(f"{permanent} --yes", "destroyed_ids"), [[own]])
         self.refused(f"weir schema get --id {own}", 1, "not found")

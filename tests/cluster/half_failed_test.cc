@@ -288,7 +288,7 @@ TEST_P(HalfFailed, LeadershipStaysAwayFromANodeThatLagsInMetadata) {
     }
     // Configure would wait until the node has caught up.
     auto request = Named<admin::v1::UpdateConfigsRequest>("configs/topics/orders");
-    request.add_set()->set_key("retention.ms");
+    request.add_set()->set_key("segment.ms");
     request.mutable_set(0)->set_value(std::to_string(1'000'000 + step));
     cluster_.admin().Call<admin::v1::UpdateConfigsResponse>("Configs/UpdateConfigs", request,
                                                             [](const auto&) {});

@@ -200,7 +200,7 @@ register() {
 # of all that and of the schemas.
 tier() {
   local tiered=(-c remote.storage.enable=true -c local.retention.bytes=2048 "${small[@]}") topic
-  weir config set weir.remote.loss.window.ms=2000
+  weir config set weir.remote.loss.window.ms=2000 --yes
   create tiered "${tiered[@]}"
   create compacted-tiered "${tiered[@]}" -c cleanup.policy=compact \
     -c min.cleanable.dirty.ratio=0.01 -c delete.retention.ms=$forever

@@ -24,7 +24,7 @@ class WithBucket(ConsoleCase):
         cls.cluster = cls.enterClassContext(DevCluster(options=cls.store.dev_options()))
         cls.browser = shared_browser()
         cls.cluster.sh(
-            "weir config set weir.remote.loss.window.ms=1000"
+            "weir config set --yes weir.remote.loss.window.ms=1000"
             " && weir topic create plain -c remote.storage.enable=false"
             " && weir topic create archive -c remote.storage.enable=true"
             " && seq 100 | weir produce archive"

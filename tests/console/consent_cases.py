@@ -174,7 +174,7 @@ class Settings(ConsentCase):
         browser.see_loss("lose acknowledged records")
         self.assertFalse(browser.button("Reset").is_enabled())
         self.confirm(topic, "Reset")
-        self.assertEqual(self.setting(f"topics/{topic}", key)[1], "default")
+        self.assertEqual(self.setting(f"topics/{topic}", key)[1], "cluster")
 
     def test_more_partitions_for_a_compacted_topic_are_confirmed(self) -> None:
         browser = self.browser

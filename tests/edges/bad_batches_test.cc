@@ -329,6 +329,9 @@ TEST_F(Acks, AreAllUnlessTheRequestSetsThem) {
                 "not all in-sync replicas");
   request.set_acks(0);
   EXPECT_TRUE(Call(LeaderEndpoint(), kAppend, request.SerializeAsString()).status.ok());
+  for (const std::string& node : cluster_.node_names()) {
+    if (node != leader()) cluster_.world().process(node).disk(0).Unstall();
+  }
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ def bucket(space: Namespace) -> None:
     with space.phase("install"):
         space.run(INSTALL)
     space.run("weir check bucket")
-    space.weir("config set weir.remote.loss.window.ms=10000")
+    space.weir("config set weir.remote.loss.window.ms=10000 --yes")
     space.produce()
     space.weir(f"topic configure {TOPIC} remote.storage.enable=true")
     registration = f"--json '{json.dumps({'schema': SCHEMA})}'"

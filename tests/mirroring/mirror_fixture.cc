@@ -38,6 +38,8 @@ void RewriteFetched(Proxy& proxy, std::function<void(FetchedPartition&)> change)
 MirrorTest::MirrorTest(uint64_t seed)
     : world_(seed), east_(AddRegion("east")), west_(AddRegion("west")) {
   PlantBugFromEnvironment();
+  // A failback cannot remove records from a bucket, so only the tests of that tier their topics.
+  for (Region& region : regions_) region.Configure("cluster", {{"remote.storage.enable", "false"}});
   east_.CreateTopic(kOrders);
 }
 

@@ -156,6 +156,8 @@ TEST_F(Promotion, OfSomeTopicsLeavesTheOthersMirrored) {
 }
 
 TEST_F(Promotion, WarnsOfAProducerThatStillWritesToTheSource) {
+  // Health would also name a topic that is not tiered.
+  west_.Configure("cluster", {{"remote.storage.enable", "true"}});
   east_.Write(kOrders, {"a"});
   east_.Commit("billing", kOrders, {0});
   StartMirror();

@@ -144,9 +144,13 @@ class Operations : public testing::TestWithParam<uint64_t> {
 TEST_P(Operations, AReplicationFactorChangesInOneOperation) {
   CreateLopsided("resized");
   const auto change = [&](int factor) {
-    return Try(
-        "Operations/ChangeReplication",
-        "topics { name: 'topics/resized' replication_factor: " + std::to_string(factor) + " }");
+    const std::string request =
+        "topics { name: 'topics/resized' replication_factor: " + std::to_string(factor) + " } ";
+    v1::RebalanceResponse preview;
+    Try("Operations/ChangeReplication", request + "validate_only: true", &preview);
+    v1::ChangeReplicationRequest consent;
+    consent.set_consent_token(preview.effect().consent_token());
+    return Try("Operations/ChangeReplication", request + consent.ShortDebugString());
   };
   EXPECT_TRUE(change(5).contains("fewer than 5 nodes"));
   const std::vector<int> before = Replicas();

@@ -106,7 +106,7 @@ constexpr Planted kPlanted[] = {
     {"acl: a waiting fetch ignores a revocation", "acls_change_under_faults", 20},
     {"acl: removing an ACL drops a DENY beside it", "acls_change_under_faults", 20},
     {"tier: retention counts uploaded bytes twice", "tiered_topics_expire", 20, 2},
-    {"tier: the floor passes uploads in flight", "tiered_leaders_are_deposed", 50, 12},
+    {"tier: the floor passes uploads in flight", "tiered_leaders_are_deposed", 150, 59},
     {"tier: a failed remote read is out of range", "tiered_leaders_are_deposed", 50, 7},
     {"tier: a failed upload is not retried", "tiered_leaders_are_deposed", 50},
     {"tier: a leader behind the bucket does not restart", "tiered_elections_are_unclean", 50, 2},

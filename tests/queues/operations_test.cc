@@ -22,6 +22,17 @@ class QueueOperations : public QueuesApi {
     }
     return text;
   }
+  void CompactOrders() {
+    const std::string text =
+        "name: 'configs/topics/orders' set { key: 'cleanup.policy' value: 'compact' } ";
+    const auto update = [&](const std::string& more) {
+      return Ok(Call<v1::UpdateConfigsRequest, v1::UpdateConfigsResponse>("Configs/UpdateConfigs",
+                                                                          text + more));
+    };
+    v1::UpdateConfigsRequest consent;
+    consent.set_consent_token(update("validate_only: true").effect().consent_token());
+    update(consent.ShortDebugString());
+  }
   int64_t Purge(const std::string& text) {
     const auto response =
         Ok(Call<v1::PurgeQueueRequest, v1::PurgeQueueResponse>("Queues/PurgeQueue", Named(text)));
@@ -247,9 +258,7 @@ TEST_F(QueueOperations, RedrivesTheRecordsOfABatchUpToTheRefusedOne) {
   for (const char* value : {"a", "b", "c"}) Produce(0, value, "key: 'k'");
   Produce(0, "keyless");
   RejectAll();
-  Ok(Call<v1::UpdateConfigsRequest, v1::UpdateConfigsResponse>(
-      "Configs/UpdateConfigs",
-      "name: 'configs/topics/orders' set { key: 'cleanup.policy' value: 'compact' }"));
+  CompactOrders();
   Pass(seconds(1));
   EXPECT_EQ(Redrive().redriven_count(), 3);
   EXPECT_EQ(ReasonOf(Finish(StartRedrive(""))), "INVALID_RECORD");
@@ -258,9 +267,7 @@ TEST_F(QueueOperations, RedrivesTheRecordsOfABatchUpToTheRefusedOne) {
 TEST_F(QueueOperations, RefusesInADryRunToRedriveARecordWithoutAKeyToACompactedTopic) {
   Produce(0, "a");
   RejectAll();
-  Ok(Call<v1::UpdateConfigsRequest, v1::UpdateConfigsResponse>(
-      "Configs/UpdateConfigs",
-      "name: 'configs/topics/orders' set { key: 'cleanup.policy' value: 'compact' }"));
+  CompactOrders();
   Pass(seconds(1));
   EXPECT_EQ(ReasonOf(Finish(StartRedrive("validate_only: true"))), "INVALID_RECORD");
   EXPECT_EQ(ReasonOf(Finish(StartRedrive(""))), "INVALID_RECORD");

@@ -297,7 +297,8 @@ TEST_F(RecordsApi, TrimsWhatItsPreviewShowed) {
   const Values values = Fill(12);
   const std::string before =
       "timestamp_ms: " + std::to_string(Search("page_size: 6").records(5).timestamp_ms());
-  const auto preview = Ok(Trim(before + " validate_only: true"));
+  auto preview = Ok(Trim(before + " validate_only: true"));
+  preview.mutable_effect()->clear_consent_token();
   EXPECT_EQ(ReasonOf(Trim("offset: 4")), "OFFSET_OUT_OF_RANGE");
   EXPECT_EQ(SearchAll("start: START_OLDEST"), values);
   EXPECT_EQ(Ok(Trim(before)).ShortDebugString(), preview.ShortDebugString());

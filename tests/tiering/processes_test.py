@@ -37,7 +37,7 @@ class Cluster(Stage):
         self.launcher.await_active_nodes()
         self.run(
             *("weir", "config", "set", "weir.remote.loss.window.ms=1000", "min.insync.replicas=1"),
-            "weir.remote.backup.retention.ms=0",
+            *("weir.remote.backup.retention.ms=0", "--yes"),
         )
 
     def bootstrap_servers(self) -> str:

@@ -90,7 +90,7 @@ def main():
     with Store() as store:
         with Cluster(store) as old:
             old.boot(1, 2, 3)
-            old.run("weir", "config", "set", "weir.remote.loss.window.ms=4000")
+            old.run("weir", "config", "set", "weir.remote.loss.window.ms=4000", "--yes")
             for topic in ("lines", "lines-counts"):
                 old.weir("topic", "create", topic, "-p3", "-r3", "-cremote.storage.enable=true")
             start_application(old, tiers_internal_topics=not options.untiered)

@@ -17,7 +17,7 @@ def add_partitions(run: Deployment) -> None:
     run.workload.is_queue_paused = True
     run.run_for(1, 1)
     partitions = run.workload.partitions[EVENTS]
-    run.weir("topic", "add-partitions", EVENTS, len(partitions) + 1)
+    run.weir("topic", "add-partitions", EVENTS, len(partitions) + 1, "--yes")
     # librdkafka rejects a record for a partition that it has not heard of.
     run.run_for(1.5, 1.5)
     partitions.append(partitions[0]._replace(number=len(partitions)))
@@ -63,7 +63,7 @@ def recreate(run: Deployment) -> None:
 def reassign(run: Deployment) -> None:
     partition = run.random.choice(run.workload.partitions[EVENTS])
     nodes = ",".join(map(str, run.random.sample(IDS, run.random.randint(2, 3))))
-    run.weir("partition", "reassign", f"{EVENTS}/{partition.number}={nodes}")
+    run.weir("partition", "reassign", f"{EVENTS}/{partition.number}={nodes}", "--yes")
 
 
 def switch_security(run: Deployment) -> None:

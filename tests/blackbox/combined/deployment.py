@@ -46,7 +46,7 @@ class Deployment:
 
     def deploy(self) -> None:
         self.weir(
-            *("config", "set", f"weir.remote.loss.window.ms={self.loss_window_s * 1000}"),
+            *("config", "set", "--yes", f"weir.remote.loss.window.ms={self.loss_window_s * 1000}"),
             *("offsets.topic.num.partitions=2", "transaction.state.log.num.partitions=2"),
             "group.share.min.record.lock.duration.ms=1000",
         )
@@ -134,7 +134,7 @@ class Deployment:
 
     def configure(self, *settings: str) -> None:
         since = now()
-        self.weir("topic", "configure", EVENTS, *settings)
+        self.weir("topic", "configure", EVENTS, *settings, "--yes")
         self._requested.update(each.split("=") for each in settings)
         self.describe(since)
 

@@ -64,7 +64,7 @@ class Soak:
 
     def perform(self, minutes: int) -> None:
         self._processes.boot()
-        self._processes.ask("config", "set", "weir.remote.backup.retention.ms=60000")
+        self._processes.ask("config", "set", "weir.remote.backup.retention.ms=60000", "--yes")
         self._round([kill, settle_and_restore])
         with SourceCluster() as standby, Stream(self._processes, standby) as stream:
             pids = {name: self._processes.running[name].pid for name in SURVIVORS}

@@ -135,7 +135,9 @@ TEST_F(SecurityAdminApi, PagesThroughTheAclsThatMatch) {
     acls.push_back(cluster::Allow(i % 2 == 0 ? "User:alice" : "User:bob", Operation::kRead,
                                   Resource::Topic(topic)));
   }
-  ASSERT_TRUE(security_.AddAcls(acls));
+  v1::CreateAclsRequest creation = cluster::RequestToCreate(acls);
+  creation.set_allow_unusual_names(true);
+  ASSERT_TRUE(security_.Change("Acls/CreateAcls", creation));
   v1::ListAclsRequest request;
   request.mutable_matching()->set_principal("User:alice");
   request.set_page_size(3);

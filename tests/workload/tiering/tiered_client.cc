@@ -67,6 +67,7 @@ class TieringSwitcher final : public TieredClient {
     set("remote.log.copy.disable", stops_uploads ? "true" : "false");
     // As in Kafka, a topic that does not upload has no local retention of its own.
     set("local.retention.ms", stops_uploads ? "-2" : "500");
+    request.set_request_id(agent_.host().random.NextUuid().ToBytes());
     co_await host::AwaitDone([&](auto done) {
       cluster::CallWithConsent<admin::v1::UpdateConfigsResponse>(
           admin_, "Configs/UpdateConfigs", request,

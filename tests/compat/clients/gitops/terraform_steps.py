@@ -172,7 +172,7 @@ def repair_topic(on: Stage) -> None:
     apply_topic(workspace, topic)
     for drift, action in (
         (f"config set --topic {on.name} segment.ms=3600000", "update"),
-        (f"config reset --topic {on.name} retention.ms", "update"),
+        (f"config reset --topic {on.name} retention.ms --yes", "update"),
         (f"topic delete {on.name} --yes", "create"),
     ):
         state.weir(drift)

@@ -161,7 +161,7 @@ def repair_topic(on: Stage) -> None:
     topicctl, topic = Topicctl(on), Topic(2, 3, {"retention.ms": "86400000"})
     topicctl.apply(topic)
     for drift, difference, finding in (
-        (f"config set --topic {on.name} retention.ms=1000", "Skipping update", "retention.ms"),
+        (f"config set -y --topic {on.name} retention.ms=1000", "Skipping update", "retention.ms"),
         (f"topic delete {on.name} --yes", "Would create", "topic exists"),
     ):
         topicctl.state.weir(drift)
