@@ -28,7 +28,7 @@ std::string Upgraded(const std::string& step) {
 const std::vector<std::string>& Versions() {
   static const std::vector<std::string> versions = {
       "v1",  "v2",  "v3",  "v4",  "v5",  "v6",  "v7",  "v8",  "v9",  "v10", "v11",
-      "v12", "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21"};
+      "v12", "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22"};
   return versions;
 }
 
@@ -117,6 +117,7 @@ void ExpectHasSchemas(PlainClient& client, const std::string& version, const std
 }
 
 constexpr int kFirstVersionWithMirrors = 11;
+constexpr int kFirstVersionThatTiersByDefault = 22;
 constexpr char kMirroredTopic[] = "mirrored";
 
 void ExpectIsReadOnly(PlainClient& client, const log::v1::LocateResponse::Topic& topic) {
@@ -236,7 +237,11 @@ TEST_P(Stored, InABucketIsRestoredWithoutItsCluster) {
   ASSERT_TRUE(cluster.Restore(&said)) << said;
   PlainClient client(cluster.nodes());
   const Listing listing = ListedIn(TextOf(GetParam(), "killed.jsonl"));
-  for (const std::string topic : {"tiered", "compacted-tiered"}) {
+  std::vector<std::string> topics = {"tiered", "compacted-tiered"};
+  // It has no setting for tiering.
+  if (std::stoi(GetParam().substr(1)) >= kFirstVersionThatTiersByDefault)
+    topics.push_back("codecs");
+  for (const std::string& topic : topics) {
     const auto found = client.Records(client.Locate(topic), 0);
     ASSERT_EQ(client.trouble(), "");
     ExpectHolds(found, listing.at({topic, 0}), false);
