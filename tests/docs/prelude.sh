@@ -48,7 +48,7 @@ add_node() {
 # restores FOLDER OPTION...: the cluster of `weir dev` there restarts with these bucket options, and
 # a new one that restores its backup has the same definitions.
 restores() (
-  local folder=$1 secure=()
+  local folder=$1 secure=() nodes
   shift
   unset WEIR_BOOTSTRAP WEIR_PROFILE WEIR_USER WEIR_PASSWORD WEIR_PASSWORD_FILE
   cd "$STAGE"
@@ -58,7 +58,8 @@ restores() (
   weir dev start "$@"
   eventually weir bucket backup
   weir export >before.yaml
-  weir dev start --force --controllers 1 "${secure[@]}" "$@"
+  nodes=$(weir dev status --format json | jq 'map(select(.name | startswith("node"))) | length')
+  weir dev start --force --controllers 1 --nodes "$nodes" "${secure[@]}" "$@"
   weir cluster restore --yes
   weir export | diff before.yaml -
   weir dev stop
