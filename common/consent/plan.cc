@@ -83,7 +83,9 @@ int64_t Plan::Pin(std::string_view subject, int64_t now) {
 }
 
 void Plan::Add(Loss loss) {
-  Bind(Concat("loss ", loss.kind, ' ', loss.setting, ' ', loss.resource), loss.value);
+  const std::string subject = Concat("loss ", loss.kind, ' ', loss.setting, ' ', loss.resource);
+  Bind(subject, loss.value);
+  if (loss.at_stake) BindAtMostDouble(subject + " at stake", *loss.at_stake);
   admin::v1::Effect::Loss& added = *effect_.add_losses();
   added.set_kind(std::move(loss.kind));
   if (!loss.is_hidden) added.set_resource(std::move(loss.resource));

@@ -50,6 +50,8 @@ struct Loss {
   std::string value = {};
   // The caller may not see the resource, so the effect leaves it out. The description must too.
   bool is_hidden = false;
+  // How many records or groups the description says are at risk. It is no field of the effect.
+  std::optional<int64_t> at_stake = {};
 };
 
 struct Dependent {
@@ -81,7 +83,8 @@ class Plan {
   int64_t Pin(std::string_view subject, int64_t now);
 
   // The confirmation is refused unless the preview had a loss of the same kind, resource, setting
-  // and value. The count is not compared: bind or pin what it follows from.
+  // and value, or if `at_stake` has more than doubled. The count is not compared: bind or pin what
+  // it follows from.
   void Add(Loss loss);
   // The confirmation is refused unless the preview had this resource too.
   void Add(Dependent dependent);

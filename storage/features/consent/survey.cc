@@ -88,6 +88,7 @@ host::Task<std::optional<Loss>> CountIdleGroups(const ShardCore* core, host::Cal
   const auto idle =
       co_await storage::CallOwn(core, caller, v1::Statistics::kListGroupStatistics, request);
   if (idle && idle->unavailable_coordinator_count() == 0) {
+    risk.at_stake = idle->total_size();
     risk.description +=
         ": you can see " + Counted(idle->total_size(), "group") + " without members";
   }

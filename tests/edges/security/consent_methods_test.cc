@@ -246,6 +246,25 @@ TEST_F(Confirmation, OfADeletionIsRefusedOnceItsCountHasMoreThanDoubled) {
   }
 }
 
+TEST_F(Confirmation, OfASettingIsRefusedOnceWhatIsAtStakeHasMoreThanDoubled) {
+  std::map<std::string, admin::v1::Effect> effects;
+  for (const char* request :
+       {"name: 'configs/topics/orders' set { key: 'cleanup.policy' value: 'compact' }",
+        "name: 'configs/cluster' set { key: 'offsets.retention.minutes' value: '1' }"}) {
+    effects[request] = Preview("Configs/UpdateConfigs", request);
+  }
+  Produce(6);
+  for (const std::string group : {"audit", "search"}) {
+    Must("Groups/SeekGroup", "name: 'groups/" + group + "' topics: 'payroll' offset: 0");
+  }
+  Wait(std::chrono::seconds(30));
+  for (const auto& [request, effect] : effects) {
+    EXPECT_EQ(CallAdmin(kAdmin, "Configs/UpdateConfigs", request + With(effect)).reason(),
+              "CONSENT_REQUIRED")
+        << request;
+  }
+}
+
 TEST_F(Confirmation, IsRefusedIfAnAclMatchesThatWasNotShown) {
   const std::string request = "filters { principal: 'User:dave' }";
   const auto orders = security::Resource::Topic("orders");

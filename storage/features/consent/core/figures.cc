@@ -58,6 +58,7 @@ node::v1::LeaderOffsetsRequest LeaderQuestionOf(const Loss& risk, WallTime now) 
 
 std::optional<Loss> WithFigures(Loss risk, const LeaderOffsetsResponse& found) {
   const RecordCount all = RecordCount::Of(found);
+  if (risk.kind != kDurability) risk.at_stake = all.value();
   const bool deletes_topic = risk.kind == kRecords && risk.setting.empty();
   if (deletes_topic) {
     risk.count = all.value();
