@@ -114,6 +114,15 @@ TEST_F(Planning, NamesALossThatOnlyTwoChangesTogetherCause) {
               "! deletes the records of a that are older than 1d");
 }
 
+TEST_F(Planning, RefusesTwoChangesThatDestroyBetweenThemInEitherOrder) {
+  Has("{kind: topic, name: a, config: {retention.ms: 30d}}");
+  options_.prunes_settings = true;
+  EXPECT_SAYS(
+      Apply("{kind: cluster, config: {retention.ms: 30d, cleanup.policy: 'compact,delete'}},"
+            "{kind: topic, name: a, config: {cleanup.policy: delete}}"),
+      "could lose records between its change and the cluster's");
+}
+
 TEST_F(Planning, ForeseesThatMorePartitionsFollowCompaction) {
   Has("{kind: topic, name: a, partitions: 1}");
   EXPECT_SAYS(Apply("{kind: topic, name: a, partitions: 3, config: {cleanup.policy: compact}}"),

@@ -124,12 +124,18 @@ std::set<std::string> LostAfter(const Object& live, const TopicState& topic,
 }
 
 // The two changes are separate calls, so what holds between them must not destroy records either.
-void OrderChangesOf(const Object& live, const TopicState& topic, Change& of_cluster,
-                    Change& of_topic) {
-  std::set<std::string> lost = LostAfter(live, topic, &of_cluster, &of_topic);
+void OrderChangesOf(Planner& planner, const Object& live, const TopicState& topic,
+                    Change& of_cluster, Change& of_topic) {
+  const std::set<std::string> lost = LostAfter(live, topic, &of_cluster, &of_topic);
   if (!std::ranges::includes(lost, LostAfter(live, topic, &of_cluster, nullptr))) {
     of_topic.stage = Stage::kTopicsBeforeCluster;
-    lost.merge(LostAfter(live, topic, nullptr, &of_topic));
+    if (!std::ranges::includes(lost, LostAfter(live, topic, nullptr, &of_topic))) {
+      return planner.Reject(
+          of_topic.place,
+          live.id.ToString() +
+              " could lose records between its change and the "
+              "cluster's, in either order: first apply only the settings that it adds");
+    }
   }
   of_topic.losses.assign(lost.begin(), lost.end());
   for (Change* each : {&of_cluster, &of_topic}) each->foreseen.insert("topics/" + live.id.name);
@@ -203,7 +209,7 @@ void OrderSettingChanges(Planner& planner) {
     const Object& live = *planner.state.Find(id);
     const TopicState& topic = planner.state.topics.at(id.name);
     if (of_cluster) {
-      OrderChangesOf(live, topic, *of_cluster.mapped(), *of_topic);
+      OrderChangesOf(planner, live, topic, *of_cluster.mapped(), *of_topic);
     } else {
       of_topic->losses_unless_validated = LostAfter(live, topic, nullptr, of_topic);
     }
