@@ -66,7 +66,7 @@ host::Task<int> ConfigureQueue(Cluster& cluster, Common common, NewQueue queue) 
 int64_t StartTimestampOf(const std::string& offset_reset, WallTime now) {
   if (const auto age = metadata::ParseByDuration(offset_reset))
     return std::max<int64_t>(now.ms - (*age / std::chrono::milliseconds(1)), 0);
-  return offset_reset == "earliest" ? -2 : -1;
+  return metadata::Trimmed(offset_reset) == "earliest" ? -2 : -1;
 }
 
 host::Task<int> CreateQueue(Cluster& cluster, Common common, NewQueue queue) {

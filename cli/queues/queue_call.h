@@ -8,6 +8,7 @@
 
 #include "cli/command/cluster.h"
 #include "common/host/sleep.h"
+#include "common/metadata/config_definition.h"
 
 namespace weir::cli {
 
@@ -27,7 +28,8 @@ inline host::Task<client::Outcome<std::string>> OffsetResetOf(Cluster& cluster, 
       co_await Ask<weir::admin::v1::GetConfigsResponse>(cluster, "Configs/GetConfigs", request);
   if (!settings) co_return std::unexpected(settings.error());
   for (const auto& each : settings->configs()) {
-    if (each.key() == "share.auto.offset.reset") co_return each.value();
+    if (each.key() == "share.auto.offset.reset")
+      co_return std::string(metadata::Trimmed(each.value()));
   }
   co_return "latest";
 }

@@ -151,7 +151,9 @@ Answer<ConfigChange> ChangeIn(const metadata::Image& tip, const UpdateConfigs& a
   if (auto valid = CheckKeys(command); !valid) return std::unexpected(valid.error());
   auto change = TargetOf(tip, command);
   if (!change) return change;
-  change->set = command.set;
+  for (const auto& [key, value] : command.set) {
+    change->set.emplace_back(key, metadata::Trimmed(value));
+  }
   change->reset = command.reset;
   if (auto more = SetLists(tip, command.append, metadata::WithItems, &*change); !more) {
     return std::unexpected(more.error());

@@ -183,7 +183,7 @@ TEST_F(LargeWork, IsRefusedInADryRunIfItDoesNotFitInOneEntry) {
 
 // Each of them is within its bounds, and there may be very many topics.
 TEST_F(LargeWork, IsRefusedWhereConfigsWouldBeTooLargeForACluster) {
-  const std::string longest = "*" + std::string(metadata::kConfigListBytesMax - 1, ' ');
+  const std::string longest = "0:1," + std::string(metadata::kConfigListBytesMax - 7, ' ') + "0:2";
   CreateTopic create{.partition_count = 1, .replication_factor = 1};
   create.configs = {{"leader.replication.throttled.replicas", longest},
                     {"follower.replication.throttled.replicas", longest}};

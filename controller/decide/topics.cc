@@ -156,7 +156,8 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
   Outcome created = TopicCreated{topic, shape.partitions, shape.replicas};
   Draft draft(tip);
   draft.Add(metadata::ToRecord(topic));
-  for (const auto& [key, value] : command.configs) {
+  for (const auto& [key, written] : command.configs) {
+    const std::string value(metadata::Trimmed(written));
     draft.Add(metadata::ToRecord(
         metadata::ConfigKey{metadata::ConfigScope::kTopic, topic.id.ToString(), key}, &value));
   }

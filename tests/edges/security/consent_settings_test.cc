@@ -306,6 +306,13 @@ INSTANTIATE_TEST_SUITE_P(EachLevel, HazardousSetting, testing::ValuesIn(HazardsA
 
 using SafeChange = ConsentTest;
 
+TEST_F(SafeChange, StoresAValueWithoutItsBlanks) {
+  Must(kUpdate, Update("groups/workers", {{"share.auto.offset.reset", "earliest "}}));
+  Must("Topics/CreateTopic", "topic: 'new' configs { key: 'retention.ms' value: ' 5000 ' }");
+  for (const auto& [key, value] : cluster_.metadata().configs)
+    EXPECT_FALSE(value.contains(' ')) << key.key;
+}
+
 TEST_F(SafeChange, OfAHazardousSettingAsksNothing) {
   Must(kUpdate, Update("topics/orders", {{"retention.ms", "-1"}, {"min.insync.replicas", "3"}}));
   Must(kUpdate,
