@@ -181,8 +181,9 @@ void Print(const Common& common, const Listing& listing) {
 
 void PrintObject(const Common& common, const Json& object) {
   if (!common.for_programs()) return PrintSheet(std::cout, object, Terminal::Output());
-  if (common.collected != nullptr) return common.collected->push_back(object);
-  std::cout << (common.format == Format::kYaml ? YamlOf(object) : Dumped(object)) << std::endl;
+  const Json plain = WithPlainFigures(object);
+  if (common.collected != nullptr) return common.collected->push_back(plain);
+  std::cout << (common.format == Format::kYaml ? YamlOf(plain) : Dumped(plain)) << std::endl;
 }
 
 void PrintHeading(const std::string& heading) {

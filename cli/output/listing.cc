@@ -5,6 +5,8 @@
 #include <cctype>
 #include <map>
 #include <ostream>
+#include <set>
+#include <utility>
 
 namespace weir::cli {
 namespace {
@@ -30,6 +32,28 @@ std::string CellOf(const Json& value) {
   std::ranges::replace_if(text, [](unsigned char c) { return std::iscntrl(c) != 0; }, '?');
   return text.empty() ? "-" : text;
 }
+
+// Collects the reasons why figures have marks, to print each once below them.
+class Notes {
+ public:
+  void Add(std::string name, const Json& value) {
+    if (!HasCaveats(value)) return;
+    std::ranges::replace(name, '_', ' ');
+    for (const std::string& reason : ReasonsOf(value)) names_[CellOf(reason)].insert(name);
+  }
+
+  void Print(std::ostream& out) const {
+    for (const auto& [reason, names] : names_) {
+      const char* separator = "Note on ";
+      for (const std::string& name : names) out << std::exchange(separator, ", ") << name;
+      out << ": " << reason << '\n';
+    }
+  }
+
+ private:
+  // The figures to which each reason applies.
+  std::map<std::string, std::set<std::string>> names_;
+};
 
 // In code points of UTF-8.
 size_t WidthOf(const std::string& text) {
@@ -59,6 +83,7 @@ std::string Dumped(const Json& value) {
 std::string TextOf(const Json& value) {
   if (value.is_string()) return value.get<std::string>();
   if (value.is_null()) return "-";
+  if (HasCaveats(value)) return MarkedText(value);
   if (!value.is_array()) return value.dump(-1, ' ', false, Json::error_handler_t::replace);
   std::string text = "[";
   for (const Json& each : value) {
@@ -75,11 +100,15 @@ void Listing::Add(std::vector<Json> row) {
 
 void Listing::PrintText(std::ostream& out, const Terminal& terminal, bool is_wide) const {
   std::vector<std::string> lines(rows_.size() + 1);
+  Notes notes;
   for (size_t column = 0; column < columns_.size(); ++column) {
     const std::string& name = columns_[column];
     if (!is_wide && std::ranges::count(wide_columns_, name) > 0) continue;
     std::vector<std::string> cells = {Title(name)};
-    for (const auto& row : rows_) cells.push_back(CellOf(row[column]));
+    for (const auto& row : rows_) {
+      cells.push_back(CellOf(row[column]));
+      notes.Add(name, row[column]);
+    }
     const size_t width = WidthOf(std::ranges::max(cells, {}, WidthOf));
     for (size_t i = 0; i < cells.size(); ++i) {
       lines[i] +=
@@ -89,6 +118,7 @@ void Listing::PrintText(std::ostream& out, const Terminal& terminal, bool is_wid
   }
   for (const std::string& line : lines)
     out << line.substr(0, line.find_last_not_of(' ') + 1) << '\n';
+  notes.Print(out);
 }
 
 Json Listing::ToJson() const {
@@ -96,7 +126,7 @@ Json Listing::ToJson() const {
   for (const auto& row : rows_) {
     Json object = Json::object();
     for (size_t i = 0; i < columns_.size(); ++i) object[columns_[i]] = row[i];
-    list.push_back(std::move(object));
+    list.push_back(WithPlainFigures(std::move(object)));
   }
   return list;
 }
@@ -109,12 +139,15 @@ void PrintSheet(std::ostream& out, const Json& object, const Terminal& terminal)
   for (const auto& [member, value] : object.items()) {
     if (!is_list_of_objects(value)) width = std::max(width, Label(member).size());
   }
+  Notes notes;
   for (const auto& [member, value] : object.items()) {
     if (is_list_of_objects(value)) continue;
+    notes.Add(member, value);
     std::string label = Label(member);
     out << label << std::string(width - label.size() + 2, ' ')
         << Painted(terminal, member, CellOf(value)) << '\n';
   }
+  notes.Print(out);
 }
 
 }  // namespace weir::cli

@@ -7,11 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "cli/output/figure.h"
 #include "cli/output/terminal.h"
 
 namespace weir::cli {
-
-using Json = nlohmann::ordered_json;
 
 // Rows under columns. A column is named as in JSON, "leader_epoch"; as text it is LEADER-EPOCH.
 class Listing {

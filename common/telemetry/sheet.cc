@@ -71,6 +71,13 @@ void Sheet::Gauge(std::string_view name, std::string_view help, Figure figure,
   FamilyOf(name, Kind::kGauge, help).figures[Legible(labels)] += figure.value;
 }
 
+void Sheet::Caveat(std::string_view metric, std::string_view kind, Labels labels) {
+  labels.emplace_back("metric", metric);
+  labels.emplace_back("kind", kind);
+  Gauge("weir_figure_caveat", "Above 0 while a series of another metric is not exact and current.",
+        1, labels);
+}
+
 void Sheet::Latency(std::string_view name, std::string_view help, const Histogram& histogram,
                     const Labels& labels) {
   FamilyOf(name, Kind::kLatency, help).histograms[Legible(labels)] += histogram;

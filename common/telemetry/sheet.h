@@ -34,6 +34,9 @@ class Sheet {
                const Labels& labels = {});
   void Gauge(std::string_view name, std::string_view help, Figure figure,
              const Labels& labels = {});
+  // Says that the series of `metric` with these labels is not exact and current, or is left out
+  // because it is unknown. `kind` is that of a caveat of the admin API.
+  void Caveat(std::string_view metric, std::string_view kind, Labels labels = {});
   // One with labels shows every other bucket, for there are several of it.
   void Latency(std::string_view name, std::string_view help, const Histogram& histogram,
                const Labels& labels = {});
