@@ -269,6 +269,13 @@ void KeptRecords::OffsetForTime(const PartitionId& id, WallTime at,
   (*partition)->offsets().ForTime(at, std::move(done));
 }
 
+void KeptRecords::SkipByTime(const PartitionId& id, WallTime at, Offset from,
+                             Callback<void(Answer<Offset>)> done) {
+  auto partition = Led(id);
+  if (!partition) return done(std::unexpected(partition.error()));
+  (*partition)->offsets().SkipByTime(at, from, std::move(done));
+}
+
 void KeptRecords::DeleteRecords(const PartitionId& id, std::optional<Offset> before,
                                 Duration timeout, Callback<void(Answer<Offset>)> done) {
   auto partition = Led(id);

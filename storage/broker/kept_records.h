@@ -107,6 +107,8 @@ class KeptRecords {
              Callback<void(partition::LeaderOffsets::EpochEndAnswer)> done);
   void OffsetForTime(const PartitionId& partition, WallTime at,
                      Callback<void(Answer<std::optional<log::TimedOffset>>)> done);
+  void SkipByTime(const PartitionId& partition, WallTime at, Offset from,
+                  Callback<void(Answer<Offset>)> done);
   // Nothing: before the high watermark.
   void DeleteRecords(const PartitionId& partition, std::optional<Offset> before, Duration timeout,
                      Callback<void(Answer<Offset>)> done);

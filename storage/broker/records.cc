@@ -252,6 +252,15 @@ void Records::OffsetForTime(const Caller&, const PartitionId& id, WallTime at,
   });
 }
 
+void Records::SkipByTime(const PartitionId& id, WallTime at, Offset from,
+                         Callback<void(Answer<Offset>)> done) {
+  const Keeper keeper = keeper_of_(id);
+  done = lifetime_.Bind(std::move(done));
+  At(keeper, [id, at, from, done = Back(keeper, std::move(done))](KeptRecords& records) mutable {
+    records.SkipByTime(id, at, from, std::move(done));
+  });
+}
+
 void Records::DeleteRecords(const Caller&, const PartitionId& id, std::optional<Offset> before,
                             Duration timeout, Callback<void(Answer<Offset>)> done) {
   const Keeper keeper = keeper_of_(id);

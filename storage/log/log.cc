@@ -75,6 +75,9 @@ class FileLog final : public Log {
                      Callback<void(Result<std::optional<TimedOffset>>)> done) override {
     store_->OffsetForTime(at, limit, std::move(done));
   }
+  void SkipByTime(WallTime at, Offset from, Offset limit, Callback<void(Offset)> done) override {
+    store_->SkipByTime(at, from, limit, std::move(done));
+  }
   uint64_t bytes() const override { return store_->bytes(); }
   Suffix SuffixFrom(Offset from) const override { return store_->SuffixFrom(from); }
   Offset StartUnder(const RetentionRules& rules, Offset limit, WallTime now) const override {
@@ -146,6 +149,7 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
   Result<void> done;
   if (in.journal != nullptr) done = co_await store->Join(in, std::move(tail_index));
   if (done) done = co_await store->AddPlaceholders();
+  if (done) done = co_await store->CheckpointClosedSegments();
   if (!done) {
     store->Abandon();
     co_return std::unexpected(done.error().While("opening the log in " + store->folder()));

@@ -242,6 +242,9 @@ class Log {
   // what kEarliest and kLargestTime say.
   virtual void OffsetForTime(WallTime at, Offset limit,
                              Callback<void(Result<std::optional<TimedOffset>>)> done) = 0;
+  // An offset from `from` up to `limit` such that no record from `from` to just below it has a
+  // timestamp of `at` or later. It reads only indexes, so older records may still follow.
+  virtual void SkipByTime(WallTime at, Offset from, Offset limit, Callback<void(Offset)> done) = 0;
 
   // What its records take on the disk.
   virtual uint64_t bytes() const = 0;

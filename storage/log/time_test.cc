@@ -62,6 +62,45 @@ TEST(Time, FindsTheFirstRecordInTheOrderOfOffsets) {
   }
 }
 
+TEST(Time, SkipsNoRecordOfThatTimeAndStopsOnlyInASegmentThatHasOne) {
+  constexpr size_t kSegmentBytes = 2000;
+  for (unsigned seed = 1; seed <= 10; ++seed) {
+    std::mt19937 random(seed);
+    LogOptions options;
+    options.roll.bytes = kSegmentBytes;
+    options.index_interval_bytes = 200;
+    LogFixture t(options);
+    t.Open();
+    std::vector<int64_t> times;
+    for (int64_t i = 0; i < 200; ++i) {
+      times.push_back(i % 100 * 10 + static_cast<int64_t>(random() % 50));
+      ASSERT_TRUE(t.Append(BatchAt({times.back()}, Compression::kNone), 3));
+    }
+    t.world.RunAll();
+    if (seed % 2 == 0) {
+      t.Close();
+      t.Open();
+    }
+    const auto per_segment =
+        static_cast<int64_t>(kSegmentBytes / BatchAt({0}, Compression::kNone).size());
+    for (int round = 0; round < 200; ++round) {
+      const auto at = static_cast<int64_t>(random() % 1200);
+      const auto from = static_cast<int64_t>(random() % times.size());
+      const Offset next = *t.Wait<Result<Offset>>([&](auto done) {
+        t.log->SkipByTime(WallTime{at}, Offset(from), t.log->written(), std::move(done));
+      });
+      const auto is_late = [&](int64_t time) { return time >= at; };
+      const auto first = std::find_if(times.begin() + from, times.end(), is_late);
+      ASSERT_GE(next, Offset(from));
+      ASSERT_LE(next, Offset(first - times.begin())) << "seed " << seed;
+      if (next == t.log->written()) continue;
+      const auto near = times.begin() + std::max<int64_t>(next.value() - per_segment, 0);
+      const auto far = times.begin() + std::min<int64_t>(next.value() + per_segment, 200);
+      ASSERT_TRUE(std::any_of(near, far, is_late)) << "seed " << seed;
+    }
+  }
+}
+
 TEST(Time, FindsTheLargestOfWhatCanBeReadAndIsNotDeleted) {
   for (uint64_t seed = 1; seed <= 60; ++seed) {
     std::mt19937 random(static_cast<unsigned>(seed));

@@ -130,6 +130,31 @@ void LeaderOffsets::ForTime(WallTime at, FoundDone done) {
   SearchDisk(at, std::nullopt, std::move(done));
 }
 
+void LeaderOffsets::SkipByTime(WallTime at, Offset from, Callback<void(Answer<Offset>)> done) {
+  if (!replica_.leading) {
+    return AnswerLater<Answer<Offset>>(replica_.host.strand, std::move(done),
+                                       std::unexpected(replica_.NotLeader()));
+  }
+  if (Readable(replica_).IsRemote(from)) return SkipInBucket(at, from, std::move(done));
+  // The disk may still have deleted records, and a read of those has to fail.
+  const Offset limit = from < replica_.log_start() ? from : replica_.rules->high_watermark();
+  replica_.log->SkipByTime(at, from, limit,
+                           [done = std::move(done)](Offset next) mutable { done(next); });
+}
+
+void LeaderOffsets::SkipInBucket(WallTime at, Offset from, Callback<void(Answer<Offset>)> done) {
+  auto searched = [this, at, from, reply = Reply<Answer<Offset>>(replica_, std::move(done))](
+                      const Result<Offset>& next) mutable {
+    if (!replica_.leading) return reply(std::unexpected(replica_.NotLeader()));
+    if (!next) return reply(std::unexpected(replica_.BucketUnavailable(&next.error())));
+    // Where both tiers have an offset, reads come from the disk, which is compacted separately.
+    const Offset local_start = replica_.log->start();
+    if (*next < local_start) return reply(*next);
+    SkipByTime(at, std::max(from, local_start), reply.Take());
+  };
+  replica_.remote_reader()->SkipByTime(at, from, lifetime_.Bind(std::move(searched)));
+}
+
 LeaderOffsets::Found LeaderOffsets::Boundary(WallTime which) const {
   const log::Log& log = *replica_.log;
   const metadata::RemoteLog* remote = replica_.remote_log();

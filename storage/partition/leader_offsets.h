@@ -37,8 +37,12 @@ class LeaderOffsets {
   // log::kLargestTime; or log::kEarliest or one of the above, which are known even while the high
   // watermark is not, or the bucket is down.
   void ForTime(WallTime at, FoundDone done);
+  // As in log::Log, in both tiers and up to the high watermark.
+  void SkipByTime(WallTime at, Offset from, Callback<void(Answer<Offset>)> done);
 
  private:
+  void SkipInBucket(WallTime at, Offset from, Callback<void(Answer<Offset>)> done);
+
   bool IsEndInBucket(LeaderEpoch epoch) const;
   EpochEndAnswer FromBucket(LeaderEpoch epoch, const RemoteReader::EpochEndResult& found) const;
 

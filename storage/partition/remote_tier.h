@@ -58,6 +58,8 @@ class RemoteReader {
   // with the largest timestamp for log::kLargestTime.
   virtual void OffsetForTime(WallTime at,
                              Callback<void(Result<std::optional<log::TimedOffset>>)> done) = 0;
+  // As in log::Log, up to the end of the remote log.
+  virtual void SkipByTime(WallTime at, Offset from, Callback<void(Result<Offset>)> done) = 0;
   // The leader epoch at the log start offset.
   virtual void FindFirstEpoch(Callback<void(Result<LeaderEpoch>)> done) = 0;
   // As LeaderEpochs::EndOf, for an epoch below RemoteLog::last_epoch.

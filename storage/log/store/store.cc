@@ -267,6 +267,10 @@ void Store::OffsetForTime(WallTime at, Offset limit,
   log_.Spawn(times_.Find(at, limit), std::move(done));
 }
 
+void Store::SkipByTime(WallTime at, Offset from, Offset limit, Callback<void(Offset)> done) {
+  log_.Spawn(times_.Skip(at, from, limit), std::move(done));
+}
+
 void Store::FindAborted(Offset from, Offset to,
                         Callback<void(Result<std::vector<AbortedTransaction>>)> done) {
   log_.Spawn(log::FindAborted(log_, from, to), std::move(done));

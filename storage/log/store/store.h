@@ -51,6 +51,8 @@ class Store {
   host::Task<Result<void>> Join(InDirectory journal, TailIndex tail_index);
   // Once, after that: see placeholders.h.
   host::Task<Result<void>> AddPlaceholders();
+  // Once, after that: see RecoveryPoint.
+  host::Task<Result<void>> CheckpointClosedSegments() { return recovery_point_.CatchUp(); }
 
   // Once, before anything else: what is appended stays in that room for a while.
   void Share(RecentRoom* recent) { log_.recent.Enter(recent); }
@@ -77,6 +79,7 @@ class Store {
   std::optional<Batches> ReadRecent(Offset from, Offset limit, size_t max_bytes) const;
   void OffsetForTime(WallTime at, Offset limit,
                      Callback<void(Result<std::optional<TimedOffset>>)> done);
+  void SkipByTime(WallTime at, Offset from, Offset limit, Callback<void(Offset)> done);
   void FindAborted(Offset from, Offset to,
                    Callback<void(Result<std::vector<AbortedTransaction>>)> done);
   std::map<ProducerId, std::vector<Offset>> ProducerBatches() const;

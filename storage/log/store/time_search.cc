@@ -23,6 +23,25 @@ host::Task<Result<std::optional<TimedOffset>>> TimeSearch::Find(WallTime at, Off
   co_return co_await FindFirst(at, limit);
 }
 
+// Skipping less is always right, so a failure is left to the read that follows.
+host::Task<Offset> TimeSearch::Skip(WallTime at, Offset from, Offset limit) {
+  co_await host::Yield(log_.host.strand);
+  if (!log_.turns.MayRead() || from < log_.ends.start || from >= limit) co_return from;
+  const std::vector<SegmentPointer>& all = log_.segments.all();
+  const auto first = std::ranges::upper_bound(all, from, {}, &Segment::end);
+  const auto found = std::find_if(
+      first, all.end(), [&](const SegmentPointer& each) { return each->file.fold.largest >= at; });
+  if (found == all.end()) co_return limit;
+  const SegmentPointer segment = *found;
+  const Segments::Seen before = log_.segments.seen();
+  Offset next = segment->base();
+  const auto loaded = co_await files_.Load(segment);
+  if (loaded && log_.segments.seen() == before) {
+    next = segment->indexes->times.LastBefore(at).value_or(next);
+  }
+  co_return std::clamp(next, from, limit);
+}
+
 // By halves, since what is largest of all may be above the limit, or deleted: mostly it is neither,
 // and found at once, or little before.
 host::Task<Result<std::optional<TimedOffset>>> TimeSearch::FindLargest(Offset limit) {

@@ -16,6 +16,7 @@ class TimeSearch {
 
   // As in Log.
   host::Task<Result<std::optional<TimedOffset>>> Find(WallTime at, Offset limit);
+  host::Task<Offset> Skip(WallTime at, Offset from, Offset limit);
 
  private:
   host::Task<Result<std::optional<TimedOffset>>> FindLargest(Offset limit);

@@ -87,6 +87,10 @@ void PartitionReader::OffsetForTime(WallTime at, Callback<void(RemoteSearch::Tim
   host::Spawn(search_.OffsetForTime(at), std::move(done));
 }
 
+void PartitionReader::SkipByTime(WallTime at, Offset from, Callback<void(Result<Offset>)> done) {
+  host::Spawn(search_.SkipByTime(at, from), std::move(done));
+}
+
 void PartitionReader::FindFirstEpoch(Callback<void(Result<LeaderEpoch>)> done) {
   const Offset start = view_.log->start;
   if (first_epoch_ && first_epoch_->first == start) {

@@ -34,6 +34,7 @@ class PartitionReader final : public partition::RemoteReader {
   bool Prepare(Offset from) override;
   Result<partition::RemoteBatches> Read(Offset from, Offset limit, size_t max_bytes) override;
   void OffsetForTime(WallTime at, Callback<void(RemoteSearch::Timed)> done) override;
+  void SkipByTime(WallTime at, Offset from, Callback<void(Result<Offset>)> done) override;
   void FindFirstEpoch(Callback<void(Result<LeaderEpoch>)> done) override;
   void FindEndOf(LeaderEpoch epoch, Callback<void(EpochEndResult)> done) override;
   std::optional<EpochEndResult> KnownEndOf(LeaderEpoch epoch) override;

@@ -45,6 +45,10 @@ host::Task<RemoteSearch::Timed> RemoteSearch::OffsetForTime(WallTime at) {
       [this, at] { return at == log::kLargestTime ? FindLargestTime() : FindTime(at); });
 }
 
+host::Task<Result<Offset>> RemoteSearch::SkipByTime(WallTime at, Offset from) {
+  return Retried<Result<Offset>>([this, at, from] { return FindBlock(at, from); });
+}
+
 host::Task<RemoteSearch::EpochEnd> RemoteSearch::EndOf(LeaderEpoch epoch) {
   return Retried<EpochEnd>([this, epoch] { return FindEndOf(epoch); });
 }
@@ -114,6 +118,24 @@ host::Task<RemoteSearch::Timed> RemoteSearch::FindTimeInBlock(IndexedObject obje
   co_await host::AwaitDone(
       [&](auto done) { view_.host.work.Run(std::move(job), lifetime_.Bind(std::move(done))); });
   co_return *found;
+}
+
+// Where the first block begins that has offsets from `from` on and a timestamp of `at` or later.
+host::Task<Result<Offset>> RemoteSearch::FindBlock(WallTime at, Offset from) {
+  while (true) {
+    // What is uploaded during the search is not searched.
+    const Offset end = std::max(from, view_.log->end);
+    if (view_.root && view_.root->largest_timestamp < at) co_return end;
+    const FoundObject next = co_await FindIndexed(from, at);
+    if (!next) co_return std::unexpected(next.error());
+    if (!*next) co_return end;
+    const ObjectIndex& index = *(*next)->index;
+    for (size_t block = index.BlockOf(from); block < index.blocks.size(); ++block) {
+      const Block& each = index.blocks[block];
+      if (each.largest_timestamp >= at) co_return std::max(from, each.first);
+    }
+    from = (*next)->entry.end;
+  }
 }
 
 // Epochs rise with offsets, so it bisects the offsets and reads one index for each step.

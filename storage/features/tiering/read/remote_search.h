@@ -23,6 +23,7 @@ class RemoteSearch {
 
   // As in partition::RemoteReader.
   host::Task<Timed> OffsetForTime(WallTime at);
+  host::Task<Result<Offset>> SkipByTime(WallTime at, Offset from);
   host::Task<Result<LeaderEpoch>> FirstEpoch();
   host::Task<EpochEnd> EndOf(LeaderEpoch epoch);
 
@@ -37,6 +38,7 @@ class RemoteSearch {
   host::Task<Timed> FindLargestTime();
   host::Task<Timed> FindTime(WallTime at);
   host::Task<Timed> FindTimeInBlock(IndexedObject object, size_t block, WallTime at);
+  host::Task<Result<Offset>> FindBlock(WallTime at, Offset from);
   host::Task<EpochEnd> FindEndOf(LeaderEpoch epoch);
   // The first object with batches that ends above `offset` and has a timestamp of `at` or later.
   host::Task<FoundObject> FindIndexed(Offset offset, std::optional<WallTime> at = std::nullopt);
