@@ -65,6 +65,7 @@ host::Task<int> Offsets(Cluster& cluster, Common common, OffsetsOptions options)
     if (at) {
       logs::OffsetForTimeRequest request;
       request.set_timestamp_ms(at->ms);
+      request.set_committed_only(true);
       auto found = co_await AskLeader<logs::OffsetForTimeResponse>(cluster, options.topic, index,
                                                                    "OffsetForTime", request);
       if (!found) {

@@ -276,6 +276,11 @@ void KeptRecords::SkipByTime(const PartitionId& id, WallTime at, Offset from,
   (*partition)->offsets().SkipByTime(at, from, std::move(done));
 }
 
+void KeptRecords::CommittedOffsetForTime(const PartitionId& id, WallTime at,
+                                         Callback<void(CommittedTimeLookup::Found)> done) {
+  host::Spawn(time_lookup_.Find(id, at), std::move(done));
+}
+
 void KeptRecords::DeleteRecords(const PartitionId& id, std::optional<Offset> before,
                                 Duration timeout, Callback<void(Answer<Offset>)> done) {
   auto partition = Led(id);

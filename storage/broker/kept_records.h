@@ -17,6 +17,7 @@
 #include "common/base/time.h"
 #include "common/host/host.h"
 #include "storage/broker/append_gate.h"
+#include "storage/broker/committed_time_lookup.h"
 #include "storage/broker/early_batches.h"
 #include "storage/broker/memory/read_room.h"
 #include "storage/broker/transactional_write.h"
@@ -109,6 +110,9 @@ class KeptRecords {
                      Callback<void(Answer<std::optional<log::TimedOffset>>)> done);
   void SkipByTime(const PartitionId& partition, WallTime at, Offset from,
                   Callback<void(Answer<Offset>)> done);
+  // As in CommittedTimeLookup.
+  void CommittedOffsetForTime(const PartitionId& partition, WallTime at,
+                              Callback<void(CommittedTimeLookup::Found)> done);
   // Nothing: before the high watermark.
   void DeleteRecords(const PartitionId& partition, std::optional<Offset> before, Duration timeout,
                      Callback<void(Answer<Offset>)> done);
@@ -141,6 +145,7 @@ class KeptRecords {
   // Shared with what was fetched, which may outlive this.
   std::shared_ptr<ReadRoom> read_room_;
   bool sends_to_racks_ = true;
+  CommittedTimeLookup time_lookup_{*this};
   Lifetime lifetime_;
 };
 

@@ -261,6 +261,14 @@ void Records::SkipByTime(const PartitionId& id, WallTime at, Offset from,
   });
 }
 
+void Records::CommittedOffsetForTime(const PartitionId& id, WallTime at,
+                                     Callback<void(CommittedTimeLookup::Found)> done) {
+  const Keeper keeper = keeper_of_(id);
+  At(keeper, [id, at, done = Back(keeper, std::move(done))](KeptRecords& records) mutable {
+    records.CommittedOffsetForTime(id, at, std::move(done));
+  });
+}
+
 void Records::DeleteRecords(const Caller&, const PartitionId& id, std::optional<Offset> before,
                             Duration timeout, Callback<void(Answer<Offset>)> done) {
   const Keeper keeper = keeper_of_(id);

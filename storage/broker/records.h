@@ -80,6 +80,9 @@ class Records {
                      Callback<void(Answer<std::optional<log::TimedOffset>>)> done);
   void SkipByTime(const PartitionId& partition, WallTime at, Offset from,
                   Callback<void(Answer<Offset>)> done);
+  // As in CommittedTimeLookup.
+  void CommittedOffsetForTime(const PartitionId& partition, WallTime at,
+                              Callback<void(CommittedTimeLookup::Found)> done);
   // Nothing: before the high watermark. A timeout of zero is the default.
   void DeleteRecords(const Caller& caller, const PartitionId& partition,
                      std::optional<Offset> before, Duration timeout,

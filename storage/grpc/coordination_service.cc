@@ -116,7 +116,7 @@ void FindOffsets(Coordination with, const host::Caller& caller,
             [done, start, end](int32_t markers) { done(Found{end.value(), start, markers}); });
       }
       if (at.ms < 0) return done(Found{at == log::kEarliest ? start : end.value(), start});
-      with.records->OffsetForTime(caller, id, at, [done, start, end](const auto& found) {
+      with.records->CommittedOffsetForTime(id, at, [done, start, end](const auto& found) {
         done(Found{found ? found->value_or(log::TimedOffset{end}).offset.value() : -1, start});
       });
     });

@@ -224,6 +224,11 @@ host::Task<Answer<Ranges>> Destinations(Coordination with, v1::SeekGroupRequest 
       co_await FindRanges(with, chosen, request.has_offset() ? kEnd : request.timestamp_ms());
   for (const auto& [partition, committed] : chosen) {
     const std::string name = PlaceOf(partition);
+    const bool is_by_time = request.has_timestamp_ms() && request.timestamp_ms() >= 0;
+    if (is_by_time && starts.contains(partition) && !found.contains(partition)) {
+      co_return Refuse(ErrorCode::kLeaderNotAvailable,
+                       "the leader of " + name + " has not found that time yet; try again");
+    }
     if (!starts.contains(partition) || !found.contains(partition)) {
       co_return Refuse(ErrorCode::kLeaderNotAvailable, "the leader of " + name + " is unavailable");
     }

@@ -386,16 +386,18 @@ void OffsetForTime(broker::Records* records, const Caller& caller,
                                    "it ends"}),
                    {});
   }
-  records->OffsetForTime(
-      caller, *partition, at,
-      [respond = std::move(respond)](Answer<std::optional<weir::log::TimedOffset>> found) mutable {
-        if (!found) return respond(edge::ToStatus(found.error()), {});
-        log::v1::OffsetForTimeResponse response;
-        response.set_offset(*found ? (*found)->offset.value() : -1);
-        response.set_timestamp_ms(*found ? (*found)->timestamp.ms : -1);
-        response.set_leader_epoch(*found ? (*found)->epoch.value() : -1);
-        respond(CallStatus::Ok(), std::move(response));
-      });
+  auto done = [respond = std::move(respond)](broker::CommittedTimeLookup::Found found) mutable {
+    if (!found) return respond(edge::ToStatus(found.error()), {});
+    log::v1::OffsetForTimeResponse response;
+    response.set_offset(*found ? (*found)->offset.value() : -1);
+    response.set_timestamp_ms(*found ? (*found)->timestamp.ms : -1);
+    response.set_leader_epoch(*found ? (*found)->epoch.value() : -1);
+    respond(CallStatus::Ok(), std::move(response));
+  };
+  if (request.committed_only() && at.ms >= 0) {
+    return records->CommittedOffsetForTime(*partition, at, std::move(done));
+  }
+  records->OffsetForTime(caller, *partition, at, std::move(done));
 }
 
 void DeleteRecords(broker::Records* records, const Caller& caller,

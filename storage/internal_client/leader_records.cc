@@ -37,7 +37,7 @@ host::Task<Answer<partition::OffsetsOutcome>> LeaderRecords::Offsets(PartitionId
 host::Task<Answer<Offset>> LeaderRecords::OffsetForTime(PartitionId id, WallTime time,
                                                         Offset if_none) const {
   const auto found = co_await Await<Answer<std::optional<log::TimedOffset>>>(
-      [&](auto done) { records_->OffsetForTime({}, id, time, std::move(done)); });
+      [&](auto done) { records_->CommittedOffsetForTime(id, time, std::move(done)); });
   if (!found) co_return std::unexpected(found.error());
   co_return found->has_value() ? (*found)->offset : if_none;
 }

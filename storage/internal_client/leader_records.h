@@ -32,6 +32,7 @@ class LeaderRecords {
       : strand_(&strand), records_(&records) {}
 
   host::Task<Answer<partition::OffsetsOutcome>> Offsets(PartitionId id) const;
+  // As in broker::CommittedTimeLookup.
   host::Task<Answer<Offset>> OffsetForTime(PartitionId id, WallTime time, Offset if_none) const;
   // The log start offset if `rules` applied below `limit`. Nothing where the bucket decides that.
   host::Task<std::optional<Offset>> StartUnder(PartitionId id, log::RetentionRules rules,
