@@ -42,6 +42,12 @@ host::Task<Answer<Offset>> LeaderRecords::OffsetForTime(PartitionId id, WallTime
   co_return found->has_value() ? (*found)->offset : if_none;
 }
 
+host::Task<Answer<Offset>> LeaderRecords::SkipByTime(PartitionId id, WallTime time,
+                                                     Offset from) const {
+  co_return co_await Await<Answer<Offset>>(
+      [&](auto done) { records_->SkipByTime(id, time, from, std::move(done)); });
+}
+
 host::Task<std::optional<Offset>> LeaderRecords::StartUnder(PartitionId id,
                                                             log::RetentionRules rules, Offset limit,
                                                             WallTime now) const {

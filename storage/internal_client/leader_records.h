@@ -34,6 +34,8 @@ class LeaderRecords {
   host::Task<Answer<partition::OffsetsOutcome>> Offsets(PartitionId id) const;
   // As in broker::CommittedTimeLookup.
   host::Task<Answer<Offset>> OffsetForTime(PartitionId id, WallTime time, Offset if_none) const;
+  // As in partition::LeaderOffsets.
+  host::Task<Answer<Offset>> SkipByTime(PartitionId id, WallTime time, Offset from) const;
   // The log start offset if `rules` applied below `limit`. Nothing where the bucket decides that.
   host::Task<std::optional<Offset>> StartUnder(PartitionId id, log::RetentionRules rules,
                                                Offset limit, WallTime now) const;

@@ -143,6 +143,23 @@ TEST_F(RecordsApi, PagesThroughAllPartitionsInEitherDirectionAtAnyNode) {
   EXPECT_EQ(SearchAll("start: START_OFFSET offset: 9223372036854775807"), Values());
 }
 
+TEST_F(RecordsApi, IgnoresRecordsThatArriveAfterTheFirstPageIfAskedTo) {
+  const Values values = Fill(6);
+  const std::string search = "start: START_OLDEST ignore_new_records: true ";
+  const Page first = Search(search + "page_size: 2");
+  Fill(6);
+  const Page rest = Search(search + "page_token: '" + first.next_page_token() + "'");
+  EXPECT_EQ(ValuesOf(rest), Values(values.begin() + 2, values.end()));
+  EXPECT_TRUE(rest.reached_end());
+}
+
+TEST_F(RecordsApi, RejectsATimeRangeThatEndsBeforeItBegins) {
+  for (const char* range :
+       {"until_timestamp_ms: -1", "start: START_TIMESTAMP timestamp_ms: 5 until_timestamp_ms: 4"}) {
+    EXPECT_EQ(ReasonOf(Finish(StartSearch(range))), "INVALID_REQUEST") << range;
+  }
+}
+
 TEST_F(RecordsApi, SaysWhenTheBudgetRanOutAndContinuesFromThere) {
   for (const codec::Compression compression : codec::kCompressions) {
     records::BatchBuilder builder;

@@ -69,23 +69,19 @@ class LeaderScan {
  private:
   // Every call reads at least once, so that even the smallest budget makes progress.
   bool HasTime() const { return leader_.host.clock.Now() < deadline_ || !has_read_; }
+  bool has_start_time() const { return search_.start() == Search::START_TIMESTAMP; }
 
   host::Task<Answer<void>> Scan(PartitionId id, const node::v1::ScanRequest::Partition& asked,
                                 int64_t budget_bytes) {
     const auto offsets = co_await leader_.records.Offsets(id);
     if (!offsets) co_return std::unexpected(offsets.error());
-    const PartitionScan::Range range{offsets->log_start, search_.read_uncommitted()
-                                                             ? offsets->high_watermark
-                                                             : offsets->stable_end};
-    Answer<Offset> position = asked.has_position() ? Offset(asked.position()) : StartIn(range);
-    if (!asked.has_position() && search_.start() == Search::START_TIMESTAMP) {
-      // The lookup reads the disk. The partition is left for the next call.
-      if (!HasTime()) co_return Answer<void>();
-      position = co_await leader_.records.OffsetForTime(id, {search_.timestamp_ms()}, range.end);
-      if (!position) co_return std::unexpected(position.error());
-    }
+    PartitionScan::Range range{offsets->log_start, search_.read_uncommitted()
+                                                       ? offsets->high_watermark
+                                                       : offsets->stable_end};
+    if (asked.has_end()) range.end = std::min(range.end, Offset(asked.end()));
+    const Offset position = asked.has_position() ? Offset(asked.position()) : StartIn(range);
     auto scan = std::make_unique<PartitionScan>(search_, filter_, asked.partition(), range,
-                                                *position, budget_bytes);
+                                                position, budget_bytes);
     Answer<void> read = co_await ReadInto(scan, id);
     std::move(*scan).Finish(response_);
     co_return read;
@@ -93,12 +89,21 @@ class LeaderScan {
 
   Offset StartIn(PartitionScan::Range range) const {
     if (search_.start() == Search::START_OFFSET) return Offset(search_.offset());
-    return search_.start() == Search::START_OLDEST ? range.start : range.end;
+    const bool is_from_start = search_.start() == Search::START_OLDEST || has_start_time();
+    return is_from_start ? range.start : range.end;
   }
 
   host::Task<Answer<void>> ReadInto(std::unique_ptr<PartitionScan>& scan, PartitionId id) {
     for (auto read = scan->NextRead(); read && HasTime(); read = scan->NextRead()) {
       const bool is_first = !std::exchange(has_read_, true);
+      if (has_start_time()) {
+        const auto next =
+            co_await leader_.records.SkipByTime(id, {search_.timestamp_ms()}, read->from);
+        if (!next) co_return std::unexpected(next.error());
+        scan->SkipTo(*next);
+        read = scan->NextRead();
+        if (!read) break;
+      }
       broker::FetchCommand command{
           id, read->from, read->max_bytes, deadline_ - leader_.host.clock.Now(), {}};
       if (!search_.read_uncommitted()) command.isolation = partition::Isolation::kCommitted;

@@ -60,6 +60,8 @@ node::v1::ScanRequest ScanOf(const host::Caller& caller, const Search& search, c
     added.set_partition(partition);
     const auto position = cursor.positions.find(partition);
     if (position != cursor.positions.end()) added.set_position(position->second.value());
+    const auto end = cursor.ends.find(partition);
+    if (end != cursor.ends.end()) added.set_end(end->second.value());
   }
   return request;
 }
@@ -100,6 +102,8 @@ host::Task<ScanResponse> ScanLeaders(const storage::InternalClient& client,
 void TakePage(const Search& search, const storage::Selection& selection, ScanResponse& scans,
               Cursor& cursor, SearchRecordsResponse& response) {
   for (admin::v1::Record* record : search::MergePage(search, scans)) {
+    // A leader of an earlier version does not apply the time range.
+    if (!search::IsInTimeRange(search, record->timestamp_ms())) continue;
     *response.add_records() = std::move(*record);
   }
   std::set<int32_t> unfinished(selection.partitions.begin(), selection.partitions.end());
@@ -107,6 +111,9 @@ void TakePage(const Search& search, const storage::Selection& selection, ScanRes
   bool has_more_matches = false;
   for (const auto& scan : scans.partitions()) {
     cursor.positions[scan.partition()] = Offset(scan.position());
+    if (search.ignore_new_records() && scan.has_end()) {
+      cursor.ends.try_emplace(scan.partition(), scan.end());
+    }
     if (scan.reached_end() || scan.has_next_timestamp_ms()) unfinished.erase(scan.partition());
     has_more_matches |= scan.has_next_timestamp_ms();
   }

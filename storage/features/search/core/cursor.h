@@ -21,6 +21,8 @@ struct Cursor {
   // By partition: the next offset to read, or one above it if the newest come first. A partition
   // that has not responded yet has no entry.
   std::map<int32_t, Offset> positions;
+  // By partition: where a search ends that runs oldest first and ignores new records.
+  std::map<int32_t, Offset> ends = {};
 
   bool operator==(const Cursor&) const = default;
 };

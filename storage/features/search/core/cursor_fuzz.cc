@@ -10,6 +10,7 @@ Target MakeTarget() {
   const TopicId topic = *TopicId::FromBytes("0123456789abcdef");
   return {
       .seeds = {search::PageTokenOf({topic, false, 1, {}}),
+                search::PageTokenOf({topic, false, 2, {{1, Offset(7)}}, {{1, Offset(9)}}}),
                 search::PageTokenOf({topic, true, 300, {{0, Offset(7)}, {299, Offset::Max()}}})},
       .feed = [](std::string_view token) {
         const auto cursor = search::ParsePageToken(token);

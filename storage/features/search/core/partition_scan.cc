@@ -87,6 +87,7 @@ PartitionScan::PartitionScan(const Search& search, const RecordFilter& filter, i
                                       : std::max(position, range.start)) {
   result_.set_partition(partition);
   result_.set_first_position(position_.value());
+  result_.set_end(range.end.value());
 }
 
 bool PartitionScan::is_at_end() const {
@@ -108,6 +109,10 @@ Offset PartitionScan::WindowStart() const {
 std::optional<PartitionScan::Read> PartitionScan::NextRead() const {
   if (is_full() || is_at_end() || !has_budget()) return std::nullopt;
   return Read{IsNewestFirst(search_) ? WindowStart() : position_, read_bytes_};
+}
+
+void PartitionScan::SkipTo(Offset next) {
+  position_ = std::max(position_, std::min(next, range_.end));
 }
 
 void PartitionScan::Consume(const Fetched& fetched, schema::FieldDecoder* decoder) {
@@ -135,10 +140,10 @@ void PartitionScan::Consume(const Fetched& fetched, schema::FieldDecoder* decode
 void PartitionScan::ConsumeForwards(const std::vector<Batch>& batches, Offset next) {
   for (const Batch& batch : batches) {
     ScanBatch(batch, {position_, range_.end});
-    position_ = std::max(position_, std::min(batch.header.end_offset(), range_.end));
+    SkipTo(batch.header.end_offset());
     if (!NextRead()) return;
   }
-  position_ = std::max(position_, std::min(next, range_.end));
+  SkipTo(next);
 }
 
 void PartitionScan::ConsumeBackwards(const std::vector<Batch>& batches, Offset next) {
@@ -166,6 +171,7 @@ void PartitionScan::ConsumeBackwards(const std::vector<Batch>& batches, Offset n
 void PartitionScan::ScanBatch(const Batch& batch, Range range) {
   has_seen_batch_ = true;
   if (batch.header.is_control() || batch.header.count == 0) return;
+  if (IsBeforeTimeRange(search_, batch.header.max_timestamp.ms)) return;
   const auto contents = storage::BoundedContents(batch);
   if (!contents) return Skip(batch.header, contents.error());
   const int64_t growth = std::ssize(contents->bytes()) - std::ssize(batch.bytes);
@@ -183,6 +189,7 @@ void PartitionScan::ScanBatch(const Batch& batch, Range range) {
     if (!record || !*record || (*record)->offset >= range.end) break;
     if ((*record)->offset < range.start) continue;
     totals_.set_scanned_records(totals_.scanned_records() + 1);
+    if (!IsInTimeRange(search_, (*record)->timestamp.ms)) continue;
     schema::DecodedRecord decoded(**record, decoder_);
     if (filter_.Matches(**record, decoded)) matches.push_back(MatchOf(**record, decoder_));
     if (std::ssize(matches) > wanted) matches.pop_front();

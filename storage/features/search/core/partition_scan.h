@@ -45,6 +45,8 @@ class PartitionScan {
 
   // Nothing once the page is full, the range is read or the budget is used up.
   std::optional<Read> NextRead() const;
+  // For a search that runs oldest first: no record before `next` matches.
+  void SkipTo(Offset next);
   // Decompresses, decodes and filters, which may take long. Without a registry `decoder` is null.
   void Consume(const Fetched& fetched, schema::FieldDecoder* decoder = nullptr);
   // Moves what it found into `response`.

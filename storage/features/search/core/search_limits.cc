@@ -38,6 +38,11 @@ Answer<Search> WithinLimits(Search search) {
   if (search.timestamp_ms() != 0 && search.start() != Search::START_TIMESTAMP) {
     return Refuse(ErrorCode::kInvalidRequest, "timestamp_ms needs start=START_TIMESTAMP");
   }
+  if (search.until_timestamp_ms() < 0 ||
+      (search.has_until_timestamp_ms() && search.until_timestamp_ms() < search.timestamp_ms())) {
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "until_timestamp_ms must not be negative, or before timestamp_ms");
+  }
   search.set_page_size(Limited(search.page_size(), 100, 1000));
   search.set_max_field_bytes(Limited(search.max_field_bytes(), 4 << 10, 1 << 20));
   search.set_max_scan_bytes(Limited<int64_t>(search.max_scan_bytes(), 64 << 20, 1 << 30));

@@ -21,4 +21,14 @@ inline bool IsNewestFirst(const Search& search) {
   return search.start() == Search::START_UNSPECIFIED;
 }
 
+// Whether the search wants nothing of that time, or of an earlier one.
+inline bool IsBeforeTimeRange(const Search& search, int64_t timestamp_ms) {
+  return search.start() == Search::START_TIMESTAMP && timestamp_ms < search.timestamp_ms();
+}
+
+inline bool IsInTimeRange(const Search& search, int64_t timestamp_ms) {
+  return !IsBeforeTimeRange(search, timestamp_ms) &&
+         (!search.has_until_timestamp_ms() || timestamp_ms < search.until_timestamp_ms());
+}
+
 }  // namespace weir::search
