@@ -185,6 +185,7 @@ host::Task<int> Consume(Cluster& cluster, Common common, ConsumeOptions options,
   config.offsets = *starts;
   config.from_time = *from;
   config.until_time = *until;
+  config.stops_at_until_time = !options.group.empty();
   const auto read = co_await Read(cluster, std::move(config), options);
   if (read) co_return kOk;
   co_return co_await ComplainOfTopic(cluster, options.topic, read.error(), "read");
@@ -224,7 +225,8 @@ void AddSelectionOptions(CLI::App* consume, ConsumeOptions& options) {
       ->excludes("--follow");
   consume
       ->add_option("--until-time", options.until_time,
-                   "Stop before each partition's first record of this time or later")
+                   "Only records whose timestamp is before this time. With --group, each "
+                   "partition stops at its first later record, where the next run continues")
       ->check(NotEmpty())
       ->excludes("--follow");
   consume
@@ -278,8 +280,8 @@ void AddConsumeCommand(CLI::App& app, Invocation& invocation) {
           ->excludes(beginning);
   consume
       ->add_option("--from-time", options->from_time,
-                   "From the first record of this time or later: 2026-05-01T13:45:00Z, -90m, "
-                   "milliseconds since 1970, or @SECONDS")
+                   "Only records whose timestamp is this time or later: 2026-05-01T13:45:00Z, "
+                   "-90m, milliseconds since 1970, or @SECONDS")
       ->excludes(beginning)
       ->excludes(offset);
   consume->add_option("-p,--partition", options->partition, "Only this partition")

@@ -221,23 +221,24 @@ void ConsumerCore::Fetched(uint64_t request, FetchedRun run, Instant now) {
   KeepTimeRange(partition, run.records);
   // A caller may commit the position, so it must not pass the records that were cut off.
   if (config_.until_end) partition.next = std::min(partition.next, partition.end);
-  if (!run.records.empty()) {
-    partition.has_delivered = true;
-    effects_.push_back(effect::Deliver{index, std::move(run.records)});
-  }
+  if (!run.records.empty()) effects_.push_back(effect::Deliver{index, std::move(run.records)});
   CheckDone(partition);
   Advance(now);
 }
 
 void ConsumerCore::KeepTimeRange(Partition& partition, std::vector<ReadRecord>& records) const {
-  const auto first_at = [&](WallTime at) {
-    return std::ranges::find_if(records, [&](const auto& each) { return each.timestamp >= at; });
+  if (!config_.from_time && !config_.until_time) return;
+  const auto is_late = [&](const ReadRecord& each) {
+    return config_.until_time && each.timestamp >= *config_.until_time;
   };
-  if (config_.from_time && !partition.has_delivered)
-    records.erase(records.begin(), first_at(*config_.from_time));
-  const auto late = config_.until_time ? first_at(*config_.until_time) : records.end();
-  if (late != records.end()) partition.end = late->offset;
-  records.erase(late, records.end());
+  if (config_.stops_at_until_time) {
+    const auto late = std::ranges::find_if(records, is_late);
+    if (late != records.end()) partition.end = late->offset;
+    records.erase(late, records.end());
+  }
+  std::erase_if(records, [&](const ReadRecord& each) {
+    return is_late(each) || (config_.from_time && each.timestamp < *config_.from_time);
+  });
 }
 
 void ConsumerCore::CheckDone(Partition& partition) {

@@ -35,13 +35,14 @@ struct ConsumerConfig {
   std::string rack;
   // Finish at the high watermark that each partition had when it was first asked.
   bool until_end = false;
-  // With until_end: a partition finishes before this offset, and before its first record of this
-  // time or later.
+  // With until_end: a partition finishes before this offset.
   Offset until_offset = Offset::Max();
-  std::optional<WallTime> until_time = std::nullopt;
-  // Skips what precedes a partition's first record of this time or later. A lookup by time is not
-  // enough, because it also finds transaction markers and aborted records.
+  // Only records whose timestamps lie in [from_time, until_time) are delivered, wherever they are.
   std::optional<WallTime> from_time = std::nullopt;
+  std::optional<WallTime> until_time = std::nullopt;
+  // With until_end: a partition finishes before its first record of until_time or later, so that
+  // its position passes no record that a later range is to deliver.
+  bool stops_at_until_time = false;
   // Leave out aborted transactions, and wait at open ones. The last stable offset then takes the
   // place of the high watermark, for until_end and for kLatest.
   bool read_committed = false;
@@ -150,7 +151,6 @@ class ConsumerCore {
     Offset next{-1};
     // With until_end: where it is done; -1: not yet known.
     Offset end{-1};
-    bool has_delivered = false;
     // Read instead of the leader; and from when on the leader may name another.
     std::optional<NodeId> nearest;
     Instant nearest_from;

@@ -120,18 +120,28 @@ TEST(ConsumerCore, KeepsItsPositionBeforeRecordsThatItDidNotDeliver) {
   EXPECT_EQ(script.core.positions().at(PartitionIndex(0)), Offset(2));
 }
 
-TEST(ConsumerCore, DeliversFromTheFirstRecordOfOneTimeUntilTheFirstOfAnother) {
-  Script script({.until_end = true, .until_time = WallTime{20}, .from_time = WallTime{10}});
+void FetchTimes(Script& script, const std::vector<int64_t>& times_ms) {
+  const int64_t end = std::ssize(times_ms);
   script.Locate({kFirst});
-  script.Bounds(0, 9);
-  for (int64_t offset = 0; const int64_t ms : {5, 10, 5, 20, 15}) {
-    FetchedRun run = RunOf(offset, offset + 1, 9);
-    run.records[0].timestamp = WallTime{ms};
+  script.Bounds(0, end);
+  for (int64_t offset = 0; offset < end && !script.finished; ++offset) {
+    FetchedRun run = RunOf(offset, offset + 1, end);
+    run.records[0].timestamp = WallTime{times_ms[static_cast<size_t>(offset)]};
     script.Fetch(std::move(run));
-    ++offset;
   }
   EXPECT_TRUE(script.finished);
-  EXPECT_EQ(script.offsets, (std::vector<int64_t>{1, 2}));
+}
+
+TEST(ConsumerCore, DeliversTheRecordsOfATimeRangeWhereverTheyAre) {
+  Script script({.until_end = true, .from_time = WallTime{10}, .until_time = WallTime{20}});
+  FetchTimes(script, {5, 10, 5, 20, 15});
+  EXPECT_EQ(script.offsets, (std::vector<int64_t>{1, 4}));
+}
+
+TEST(ConsumerCore, CanKeepItsPositionBeforeTheFirstRecordAfterATimeRange) {
+  Script script({.until_end = true, .until_time = WallTime{20}, .stops_at_until_time = true});
+  FetchTimes(script, {5, 10, 5, 20, 15});
+  EXPECT_EQ(script.offsets, (std::vector<int64_t>{0, 1, 2}));
   EXPECT_EQ(script.core.positions().at(PartitionIndex(0)), Offset(3));
 }
 

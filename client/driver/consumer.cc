@@ -40,6 +40,7 @@ class Consumer::FollowLine : public host::StreamEvents,
     request.set_max_bytes(kFetchBytes);
     request.set_rack(follow.rack);
     request.set_read_committed(consumer_->read_committed_);
+    if (consumer_->from_time_) request.set_min_timestamp_ms(consumer_->from_time_->ms);
     stream_ = consumer_->host_.network.Open(to, log::v1::Log::kFetchStream, shared_from_this());
     stream_->Send({Bytes::FromString(request.SerializeAsString())});
     stream_->Finish(host::CallStatus::Ok());
@@ -76,6 +77,7 @@ Consumer::Consumer(host::Host host, Routing& routing, ConsumerConfig config, Eve
     : host_(host),
       routing_(routing),
       read_committed_(config.read_committed),
+      from_time_(config.from_time),
       core_(std::move(config), host.random.Next()),
       events_(std::move(events)) {}
 

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "client/core/consumer_core.h"
@@ -55,6 +56,7 @@ class Consumer {
   host::Host host_;
   Routing& routing_;
   const bool read_committed_;
+  const std::optional<WallTime> from_time_;
   ConsumerCore core_;
   Events events_;
   std::map<uint64_t, std::shared_ptr<FollowLine>> lines_;

@@ -79,8 +79,7 @@ log::v1::AppendResponse ResponseOf(const partition::AppendAnswer& outcome) {
   return response;
 }
 
-Answer<FetchCommand> FetchOf(const Bytes& message) {
-  log::v1::FetchRequest request;
+Answer<FetchCommand> FetchOf(const Bytes& message, log::v1::FetchRequest& request) {
   if (!edge::Decode(message, &request)) {
     return Refuse(ErrorCode::kInvalidRequest, "the request is no valid weir.log.v1.FetchRequest");
   }
@@ -227,13 +226,15 @@ class FetchStream : public host::StreamEvents, public std::enable_shared_from_th
           {ErrorCode::kInvalidRequest, "a FetchStream takes one request; open another stream"}));
       return;
     }
-    auto command = FetchOf(message);
+    log::v1::FetchRequest request;
+    auto command = FetchOf(message, request);
     if (!command) {
       stream_->Finish(edge::ToStatus(command.error()));
       return;
     }
     command_ = *command;
     command_->max_wait = kFollowWait;
+    if (request.has_min_timestamp_ms()) min_timestamp_ = WallTime{request.min_timestamp_ms()};
     FetchNext();
   }
   void OnDrained() override { FetchNext(); }
@@ -249,7 +250,23 @@ class FetchStream : public host::StreamEvents, public std::enable_shared_from_th
     untaken_ = {};
     if (!throttle_.MayFetch()) return;
     fetching_ = true;
+    if (!min_timestamp_) return FetchFrom(command_->offset);
+    // A follower cannot skip, and any other error comes again from the fetch.
+    records_->SkipByTime(command_->partition, *min_timestamp_, command_->offset,
+                         [self = shared_from_this()](const Answer<Offset>& next) {
+                           self->FetchFrom(next.value_or(self->command_->offset));
+                         });
+  }
+
+  void FetchFrom(Offset offset) {
+    if (!stream_) return;
     FetchCommand command = *command_;
+    if (offset > command.offset) {
+      // The client hears of its new position at once, even if no record follows.
+      command.offset = offset;
+      command.max_wait = Duration::zero();
+      told_high_watermark_ = false;
+    }
     command.max_bytes = throttle_.CapFetchBytes(command.max_bytes);
     wait_ = records_->Fetch(
         caller_, command,
@@ -293,6 +310,7 @@ class FetchStream : public host::StreamEvents, public std::enable_shared_from_th
   std::shared_ptr<Stream> stream_;
   StreamThrottle throttle_;
   std::optional<FetchCommand> command_;
+  std::optional<WallTime> min_timestamp_;
   bool fetching_ = false;
   broker::Records::FetchTicket wait_;
   // What the network has not taken yet counts as read.
@@ -313,7 +331,8 @@ void Append(broker::Records* records, const Caller& caller, const Bytes& message
 
 void Fetch(broker::Records* records, const Caller& caller, const Bytes& message,
            host::Reply reply) {
-  auto command = FetchOf(message);
+  log::v1::FetchRequest request;
+  auto command = FetchOf(message, request);
   if (!command) return reply(edge::ToStatus(command.error()), {});
   records->Fetch(caller, *command,
                  [isolation = command->isolation,

@@ -133,6 +133,34 @@ class Records(Case):
         self.assertEqual(
             self.sh("weir consume backfill --from-time @2 --until-time @4 -f %v"), "23"
         )
+        producer.begin_transaction()
+        producer.produce("backfill", "aborted", timestamp=9000)
+        producer.flush()
+        producer.abort_transaction()
+        self.write("backfill", [{"value": "5", "timestamp_ms": 5000, "offset": 0}])
+        for time, offset in (("@3", 4), ("@5", 10)):
+            self.assertEqual(
+                self.column(f"weir topic offsets backfill --at {time}", "offset"), [offset]
+            )
+            seek = f"weir group seek refill --topic backfill --to {time}"
+            self.assertEqual(self.column(seek, "after"), [offset])
+            trim = f"weir topic trim backfill --before {time} --dry-run"
+            self.assertEqual(self.column(trim, "log_start"), [offset])
+
+    def test_a_time_range_has_its_records_although_clocks_differ(self):
+        self.sh("weir topic create skewed -c retention.ms=forever")
+        self.write(
+            "skewed",
+            [{"value": str(n), "timestamp_ms": n * 1000} for n in (1, 4, 2, 7, 5, 0, 3, 8)],
+        )
+        for options, values in (
+            ("--from-time @3 --until-time @6", "453"),
+            ("--from-time @5", "758"),
+            ("--until-time @3", "120"),
+            ("--group windows --until-time @5", "142"),
+            ("--group windows --until-time @9", "75038"),
+        ):
+            self.assertEqual(self.sh(f"weir consume skewed {options} -f %v"), values, options)
 
     def test_lag_includes_partitions_without_a_commit(self):
         self.sh(
