@@ -83,7 +83,7 @@ void Delivery::StopIfHopeless() {
 }
 
 std::string Delivery::WrittenInWords() const {
-  return Count(written_, "record") + (written_ == 1 ? " is" : " are") + " written";
+  return Count(written_, "record") + (written_ == 1 ? " is " : " are ") + outcome_;
 }
 
 std::string Delivery::Summary() const {
@@ -96,7 +96,7 @@ std::string Delivery::Summary() const {
 }
 
 std::string Delivery::HowToGoOn() const {
-  if (written_ == 0) return "Nothing is written.";
+  if (written_ == 0) return "Nothing is " + outcome_ + ".";
   std::string words = WrittenInWords() + ".";
   const auto next = std::ranges::find_if(slots_, [](const Slot& slot) {
     return slot.fate == Fate::kOpen || slot.fate == Fate::kGivenUp;
@@ -107,7 +107,7 @@ std::string Delivery::HowToGoOn() const {
   const int64_t behind = std::ranges::count(slots_, Fate::kWritten, &Slot::fate);
   if (behind == 0) return words + ".";
   return words + "; " + Count(behind, "record") + " behind it " + (behind == 1 ? "is" : "are") +
-         " written already, and would come twice.";
+         " " + outcome_ + " already, and would come twice.";
 }
 
 Json Delivery::Failures() const {

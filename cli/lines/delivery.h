@@ -16,6 +16,9 @@ namespace weir::cli {
 
 class Delivery {
  public:
+  // Without acknowledgements, a record is only known to be sent.
+  explicit Delivery(bool has_acks = true) : outcome_(has_acks ? "written" : "sent") {}
+
   // The next record, which begins at `line`; its fate is told under the tag.
   uint64_t Read(int64_t line);
   void Written(uint64_t tag);
@@ -54,6 +57,7 @@ class Delivery {
   std::string WrittenInWords() const;
   std::string HowToGoOn() const;
 
+  std::string outcome_;
   // From the first that is neither written nor refused.
   std::deque<Slot> slots_;
   uint64_t first_tag_ = 0;

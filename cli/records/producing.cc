@@ -186,10 +186,11 @@ void Producing::EndIfDone() {
 
 std::string Producing::Summary() const {
   Instant now = done_ ? host_.clock.Now() : ended_;
-  std::string line =
-      std::to_string(acked_records_) + " records, " + FormatBytes(acked_bytes_) + " acknowledged";
+  const bool has_acks = config_.acks != 0;
+  std::string line = std::to_string(acked_records_) + " records, " + FormatBytes(acked_bytes_) +
+                     (has_acks ? " acknowledged" : " sent without confirmation");
   if (sent_records_ > acked_records_) {
-    line += " of " + std::to_string(sent_records_) + " records sent";
+    line += " of " + std::to_string(sent_records_) + (has_acks ? " records sent" : " records read");
   }
   double seconds = std::chrono::duration<double>(now - started_).count();
   if (seconds > 0) {
@@ -235,7 +236,8 @@ Json Producing::Report() const {
   for (const auto& [partition, offsets] : written_)
     partitions.Add({partition.value(), offsets.first.value(), offsets.second.value()});
   auto longest = pauses_.longest();
-  return {{"records", acked_records_},
+  return {{"acks", config_.acks},
+          {"records", acked_records_},
           {"bytes", acked_bytes_},
           {"seconds", std::chrono::duration<double>(ended_ - started_).count()},
           {"longest_pause_ms", longest ? Ms(longest->length) : 0},

@@ -82,7 +82,7 @@ class Producing {
   PauseMeter pauses_{std::chrono::milliseconds(200)};
   Callback<void()> done_;
 
-  Delivery delivery_;
+  Delivery delivery_{/*has_acks=*/config_.acks != 0};
   std::deque<Waiting> waiting_;
   bool fetching_ = false;
   bool input_over_ = false;

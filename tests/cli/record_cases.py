@@ -96,6 +96,14 @@ class Records(Case):
         for line in ("consume timed --from-time", "group seek g --to", "topic trim timed --before"):
             self.refused(f"weir {line} 2024-05-01T13:45:00", 2, "has no time zone")
 
+    def test_without_acks_no_record_is_called_acknowledged_or_written(self):
+        self.sh("weir topic create unconfirmed")
+        for acks, words in (("0", "sent without confirmation"), ("1", "acknowledged")):
+            said = self.sh(f"seq 3 | weir produce unconfirmed --acks {acks} 2>&1")
+            self.assertIn(f"3 records, 3 B {words},", said)
+        line = """printf '{"value":"a"}\\nb\\n' | weir produce unconfirmed --acks 0 --format json"""
+        self.refused(line, 1, "1 record is sent")
+
     def test_a_separator_may_be_an_escape(self):
         self.sh("weir topic create separated")
         for separator, typed in (("\t", r"\t"), ("\x01", r"\001"), ("\\", "\\")):
