@@ -62,6 +62,9 @@ class Alone(Case):
             "broker list": "here use weir node",
             "group reset-offsets g --to-earliest": "here use weir group seek",
             "group seek g --to-earliest": "here use --to start",
+            "topic trim a --to-offset 5": "here use --before OFFSET",
+            "records delete a -p 0 --to-offset 5": "here use --before OFFSET",
+            "consume a --to-offset 5": "or --until-offset to stop there",
             "topik list --bootstrap-server a:1": "did you mean topic?",
             "--topic a config get": "belongs after the command",
         }.items():
