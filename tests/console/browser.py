@@ -57,11 +57,6 @@ TRANSIENT = (
     exceptions.ElementClickInterceptedException,
     exceptions.ElementNotInteractableException,
 )
-SET_VALUE = """
-    const [input, value] = arguments;
-    Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set.call(input, value);
-    input.dispatchEvent(new Event("input", { bubbles: true }));
-"""
 # The first argument is a method's name, and `around` takes the place of its calls.
 INTERCEPT = """
     const [real, method] = [fetch, `/${arguments[0]}`];
@@ -215,10 +210,7 @@ class Browser(contextlib.ExitStack):
     def fill(self, label: str, text: str) -> None:
         """Replaces the field's text, as pasting does."""
         field = self.field(label)
-        if self.script("arguments[0].focus(); return /date|time/.test(arguments[0].type)", field):
-            self.script(SET_VALUE, field, text)
-            return
-        self.script("arguments[0].select()", field)
+        self.script("arguments[0].focus(); arguments[0].select()", field)
         if text:
             self.driver.execute_cdp_cmd("Input.insertText", {"text": text})
         else:

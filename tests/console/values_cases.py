@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is typed into a field means what its author meant, or is refused."""
 
-from selenium.webdriver.common.keys import Keys
-
 from tests.console.case import ConsoleCase, SecureConsoleCase
 
 
@@ -79,18 +77,28 @@ class Times(ConsoleCase):
     def test_an_end_that_is_half_typed_is_kept_and_not_ignored(self) -> None:
         browser = self.browser
         self.open(f"topics/{self.create_topic('until')}?start=time&at=2026-01-01T10:00:00Z")
-        browser.field("Until (optional)").send_keys("01022")
-        browser.see("Enter both a date and a time")
-        browser.until(lambda: "until=" in browser.fragment(), "the search to stop")
-        browser.press("026", Keys.TAB, "103000A")
-        browser.until(lambda: "until=2026-01-02T10%3A30" in browser.fragment(), "the end")
-        browser.see_no("Enter both a date and a time")
+        field, typed = browser.field("Until (optional)"), ""
+        for keys, parameter in (
+            ("2", "2"),
+            ("02", "202"),
+            ("6-01-02", "2026-01-02T00%3A00%3A00.000Z"),
+            (" 1", "2026-01-02+1"),
+            ("0:30", "2026-01-02T10%3A30%3A00.000Z"),
+        ):
+            field.send_keys(keys)
+            typed += keys
+            browser.until(lambda end=parameter: browser.fragment().endswith(f"until={end}"), typed)
+            if parameter.endswith("Z"):
+                browser.see(f"--until-time={parameter.replace('%3A', ':')}")
+            else:
+                browser.see("Enter a time such as", "Correct the marked field")
+            self.assertEqual(field.get_property("value"), typed)
 
     def test_a_link_with_no_time_in_it_is_not_guessed(self) -> None:
         topic = self.create_topic("linked")
         for refused in ("7", "2026-02-30T10:00:00Z"):
             self.open(f"topics/{topic}?start=time&at={refused}")
-            self.browser.see("Enter both a date and a time")
+            self.browser.see("Enter a time such as")
 
 
 class Names(SecureConsoleCase):

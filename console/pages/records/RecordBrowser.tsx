@@ -85,7 +85,6 @@ export function RecordBrowser({ topic, isReadOnly }: RecordBrowserProps): JSX.El
         <div className="field record-command">
           <span className="muted">
             Equivalent command{isFiltered(request) && ", without the filter"}
-            {search.until && (isFiltered(request) ? " and the end time" : ", without the end time")}
             {search.start === "offset" && " (it fails for a partition that lacks this offset)"}
           </span>
           <Command line={consumeCommand(topic, search)} />

@@ -30,19 +30,25 @@ interface ParameterFieldProps extends Omit<ComponentProps<typeof TextField>, "on
 }
 
 // Edits a parameter of the URL shortly after the last key, since every change starts a search.
+// What was typed stays as it is while it means the URL's value, because more of it may follow.
 function useTyping(
   name: keyof Search,
-  value: string,
+  parameter: string,
   toParameter: (typed: string) => string = String,
+  toText: (parameter: string) => string = String,
 ): { value: string; onChange: (typed: string) => void } {
-  const [typed, setTyped] = useState<string>();
+  const [typed, setTyped] = useState<{ text: string; isPending: boolean }>();
   useEffect(() => {
-    if (typed === undefined) return undefined;
-    if (toParameter(typed) === toParameter(value)) return setTyped(undefined);
-    const timer = setTimeout(() => change({ [name]: toParameter(typed) }), TYPING_PAUSE_MS);
+    if (!typed?.isPending) return undefined;
+    if (toParameter(typed.text) === parameter) return setTyped({ ...typed, isPending: false });
+    const timer = setTimeout(() => change({ [name]: toParameter(typed.text) }), TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
-  }, [name, typed, value, toParameter]);
-  return { value: typed ?? value, onChange: setTyped };
+  }, [name, typed, parameter, toParameter]);
+  const isCurrent = typed && (typed.isPending || toParameter(typed.text) === parameter);
+  return {
+    value: isCurrent ? typed.text : toText(parameter),
+    onChange: (text) => setTyped({ text, isPending: true }),
+  };
 }
 
 function ParameterField({ name, value, toParameter, ...rest }: ParameterFieldProps): JSX.Element {
@@ -55,7 +61,7 @@ function trimmed(typed: string): string {
 
 // What is no time yet goes into the URL too, so that it stays in the field and stops the search.
 function utcOf(typed: string): string {
-  return parseTime(typed)?.toISOString() ?? typed;
+  return parseTime(typed)?.toISOString() ?? typed.trim();
 }
 
 function localOf(parameter: string): string {
@@ -66,12 +72,12 @@ function localOf(parameter: string): string {
 function TimeFields({ search }: { search: Search }): JSX.Element {
   return (
     <>
-      <TimeField label="Time" {...useTyping("at", localOf(search.at), utcOf)} />
+      <TimeField label="Time" {...useTyping("at", search.at, utcOf, localOf)} />
       <TimeField
         label="Until (optional)"
         isOptional
         error={isUntilWrong(search) && "Enter a time after the start."}
-        {...useTyping("until", localOf(search.until), utcOf)}
+        {...useTyping("until", search.until, utcOf, localOf)}
       />
     </>
   );

@@ -94,8 +94,6 @@ interface ListProps {
 }
 
 function NoRecords({ request, isLive, listing }: ListProps & { listing: Listing }): JSX.Element {
-  if (listing.page.isPastRange)
-    return <Empty icon="search" title="Nothing found in this time range" />;
   if (!listing.page.reached_end) {
     return (
       <Empty icon="search" title="No match so far">
@@ -106,6 +104,8 @@ function NoRecords({ request, isLive, listing }: ListProps & { listing: Listing 
   if (isLive) return <Empty title="Waiting for records">New records appear as they arrive.</Empty>;
   if (listing.unavailable.length > 0) return <Empty title="No records in the other partitions" />;
   if (isFiltered(request)) return <Empty icon="search" title="No record matches" />;
+  if (request.until_timestamp_ms)
+    return <Empty icon="search" title="Nothing found in this time range" />;
   const isNarrowed = request.offset || request.timestamp_ms || request.partitions?.length;
   if (isNarrowed) return <Empty title="No records here">Try another start or partition.</Empty>;
   return <Empty title="No records yet">Write the first one with “Produce record”.</Empty>;
@@ -115,15 +115,9 @@ function summaryOf(request: SearchRequest, listing: Listing): string {
   const shown = listing.dropped
     ? `${ROWS_MAX} records, the most that this list holds`
     : plural(listing.records.length, "record");
-  if (listing.page.isPastRange) return `${shown} · stopped at the first record after the range`;
-  if (!isFiltered(request)) return shown;
+  if (!isFiltered(request) && !request.until_timestamp_ms) return shown;
   const scanned = `${plural(listing.scannedRecords, "record")} (${bytes(listing.scannedBytes)})`;
   return `${shown} · searched ${listing.page.reached_end ? "all " : ""}${scanned}`;
-}
-
-function moreLabelOf(page: SearchPage): string {
-  if (page.isPastRange) return "Look for late records";
-  return page.budget_exhausted ? "Keep searching" : "Load more";
 }
 
 export function RecordList(props: ListProps): JSX.Element {
@@ -137,6 +131,7 @@ export function RecordList(props: ListProps): JSX.Element {
   const isWrittenHidden = written && !first.records.some((each) => recordId(each) === written);
   // Once the tail has pushed rows out, the next page would not follow the last row.
   const hasMore = !listing.page.reached_end && listing.dropped !== "bottom";
+  const moreLabel = listing.page.budget_exhausted ? "Keep searching" : "Load more";
   return (
     <>
       <div className="record-notices stack">
@@ -175,7 +170,7 @@ export function RecordList(props: ListProps): JSX.Element {
           {listing.records.length > 0 && <ExportButton request={request} />}
           {hasMore && (
             <Button aria-busy={isLoading} onClick={loadMore}>
-              {isLoading ? "Searching…" : moreLabelOf(listing.page)}
+              {isLoading ? "Searching…" : moreLabel}
             </Button>
           )}
         </footer>

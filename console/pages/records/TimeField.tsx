@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// A field for a date and a time, in the chosen time zone.
-import type { SyntheticEvent } from "react";
-
+// A field for a time, in the chosen time zone unless it names one. It holds text, because a
+// datetime-local input reports what is half typed as empty, and takes no pasted time.
 import { TextField } from "../../ui/controls";
 import { timeError } from "./positions";
-
-// The value of a field that is only partly filled in, which the browser reports as empty.
-const INCOMPLETE = "incomplete";
 
 interface TimeFieldProps {
   label: string;
@@ -18,21 +14,14 @@ interface TimeFieldProps {
   onChange: (value: string) => void;
 }
 
-export function TimeField({ isOptional, value, onChange, ...rest }: TimeFieldProps): JSX.Element {
-  // No change event comes until all parts are filled in.
-  const report = ({ currentTarget: input }: SyntheticEvent<HTMLInputElement>): void => {
-    if (input.value === "") onChange(input.validity.badInput ? INCOMPLETE : "");
-  };
+export function TimeField({ isOptional, ...rest }: TimeFieldProps): JSX.Element {
+  const isRequired = !isOptional || rest.value.trim() !== "";
   return (
     <TextField
       {...rest}
-      type="datetime-local"
-      step={1}
-      error={((value !== "" || !isOptional) && timeError(value)) || rest.error}
-      value={value === INCOMPLETE ? "" : value}
-      onChange={onChange}
-      onKeyUp={report}
-      onBlur={report}
+      className="time-input"
+      placeholder="YYYY-MM-DD hh:mm:ss"
+      error={(isRequired && timeError(rest.value)) || rest.error}
     />
   );
 }

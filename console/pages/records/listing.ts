@@ -18,11 +18,7 @@ const STARTING_RETRY_MS = 200;
 // What a partition says while it is being created, or gets a new leader.
 const STARTING = /^(UNKNOWN_TOPIC|NOT_LEADER|OFFSET_NOT_AVAILABLE)/;
 
-export interface SearchPage extends SearchRecordsResponse {
-  // Every partition has reached a record after the time range. Producers choose the timestamps, so
-  // a record within the range can still follow.
-  isPastRange: boolean;
-}
+export type SearchPage = SearchRecordsResponse;
 
 export interface Listing {
   records: ApiRecord[];
@@ -38,32 +34,15 @@ export interface Listing {
   hasGap?: boolean;
 }
 
-function pause(milliseconds: number): Promise<void> {
+export function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
-}
-
-export async function searchPage(
-  { until_ms, ...request }: SearchRequest,
-  signal?: AbortSignal,
-): Promise<SearchPage> {
-  const page = await call("Records/SearchRecords", request, signal);
-  if (until_ms === undefined) return { ...page, isPastRange: false };
-  const isAfter = (record: ApiRecord): boolean => BigInt(record.timestamp_ms) >= BigInt(until_ms);
-  const isBefore = (record: ApiRecord): boolean =>
-    BigInt(record.timestamp_ms) < BigInt(request.timestamp_ms ?? 0);
-  return {
-    ...page,
-    records: page.records.filter((record) => !isBefore(record) && !isAfter(record)),
-    // Only a page that stayed within its budget is merged by time over all partitions.
-    isPastRange: !page.reached_end && !page.budget_exhausted && page.records.some(isAfter),
-  };
 }
 
 // A topic that was created a moment ago may not have reached this node or its leaders.
 export async function firstPage(request: SearchRequest, signal: AbortSignal): Promise<SearchPage> {
   for (let retries = STARTING_RETRIES; ; retries--) {
     try {
-      const page = await searchPage(request, signal);
+      const page = await call("Records/SearchRecords", request, signal);
       if (retries === 0 || !page.unavailable.some(({ reason }) => STARTING.test(reason))) {
         return page;
       }
@@ -130,7 +109,8 @@ export function useListing(
     if (!isLive) return undefined;
     const cancel = new AbortController();
     const poll = async (): Promise<void> => {
-      const tail = await searchPage(
+      const tail = await call(
+        "Records/SearchRecords",
         {
           ...request,
           start: "START_TAIL",
@@ -169,7 +149,7 @@ export function useListing(
     setLoading(true);
     try {
       const page_token = listing.page.next_page_token;
-      const page = await searchPage({ ...request, page_token });
+      const page = await call("Records/SearchRecords", { ...request, page_token });
       setListing((old) => withPage(old, page));
       setError(undefined);
     } catch (thrown) {

@@ -22,7 +22,7 @@ export function parseOffset(text: string): string | undefined {
 function readingsOf(text: string): Date[] {
   const match =
     /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/.exec(
-      text.toUpperCase(),
+      text.trim().toUpperCase(),
     );
   if (!match) return [];
   const [, date, time = "00:00", zone] = match;
@@ -31,7 +31,7 @@ function readingsOf(text: string): Date[] {
   return zone ? [new Date(`${date}T${time}${zone}`)] : instantsOf(wall);
 }
 
-// Without a zone, as from a datetime-local input, it is in the chosen one.
+// Without a zone it is in the chosen one. A date alone is the start of that day.
 export function parseTime(text: string): Date | undefined {
   const [time, other] = readingsOf(text);
   return !other && time?.getTime() >= 0 && time.getUTCFullYear() <= 9999 ? time : undefined;
@@ -39,15 +39,15 @@ export function parseTime(text: string): Date | undefined {
 
 export function timeError(text: string): string | false {
   if (parseTime(text)) return false;
-  const [first] = readingsOf(`${text}Z`);
+  const [first] = [`${text.trim()}Z`, `${text.trim()} 00:00Z`].flatMap(readingsOf);
   return first?.getTime() >= 0 && instantsOf(first).length !== 1
     ? "The clocks change then, so this time occurs twice or never. Select Show times in UTC."
-    : "Enter both a date and a time, in 1970 or later.";
+    : "Enter a time such as 2026-05-01 13:45, in 1970 or later.";
 }
 
-// The value of a datetime-local input.
+// As a TimeField shows it.
 export function localTime(time: Date): string {
-  return timestamp(time.getTime()).replace(" ", "T");
+  return timestamp(time.getTime(), "ms").replace(/\.000$/, "");
 }
 
 export function anHourAgo(): Date {

@@ -6,10 +6,7 @@ import type { RequestOf } from "../../api/client";
 import { operands, weir } from "../../text/shell";
 import { parseOffset, parsePartition, parseTime } from "./positions";
 
-export type SearchRequest = RequestOf<"Records/SearchRecords"> & {
-  // The exclusive end of a time range. The API has none, so `searchPage` applies it.
-  until_ms?: string;
-};
+export type SearchRequest = RequestOf<"Records/SearchRecords">;
 
 export const STARTS = {
   newest: "Newest",
@@ -144,7 +141,7 @@ export function requestOf(topic: string, search: Search): SearchRequest | undefi
   return {
     name: `topics/${topic}`,
     ...start,
-    until_ms: parseTime(search.until)?.getTime().toString(),
+    until_timestamp_ms: parseTime(search.until)?.getTime().toString(),
     partitions: partition === undefined ? [] : [partition],
     conditions: conditionsOf(search),
     read_uncommitted: search.uncommitted,
@@ -166,6 +163,7 @@ export function consumeCommand(topic: string, search: Search): string {
   };
   return weir(
     ["consume", from[search.start]],
+    search.until !== "" && `--until-time=${parseTime(search.until)?.toISOString()}`,
     search.partition !== "" && `--partition=${parsePartition(search.partition)}`,
     search.live && "--follow",
     !search.uncommitted && "--read-committed",
