@@ -309,6 +309,37 @@ class Records(ConsoleCase):
         rows = csv.DictReader(io.StringIO(self.downloaded("ranged.csv").decode("utf-8-sig")))
         self.assertEqual([row["value"] for row in rows], ["first", "second", "late"])
 
+    def test_an_export_has_every_record_of_a_range_although_clocks_differ(self) -> None:
+        topic = self.topic("skewed", 2, **FOREVER)
+        # Two producers take turns, and the clock of one is 30 seconds ahead.
+        times = [1_767_261_600_000 + 10 * n + 30_000 * (n % 2) for n in range(20_000)]
+        lines = (json.dumps({"value": str(n), "timestamp_ms": at}) for n, at in enumerate(times))
+        (self.cluster.folder / "skewed.jsonl").write_text("\n".join(lines))
+        self.cluster.sh(f"weir produce {topic} skewed.jsonl --format json")
+        expected = [n for n, at in enumerate(times) if 40_000 <= at - times[0] < 160_000]
+        self.assertEqual(len(expected), 12_000)
+        self.open(f"topics/{topic}?start=time&at=2026-01-01T10:00:40Z&until=2026-01-01T10:02:40Z")
+        self.browser.click("Export CSV")
+        rows = csv.DictReader(io.StringIO(self.downloaded("skewed.csv").decode("utf-8-sig")))
+        self.assertEqual(sorted(int(row["value"]) for row in rows), expected)
+        self.browser.see("Exported 12,000 records.")
+        self.browser.click("Export JSON")
+        records = map(json.loads, self.downloaded("skewed.jsonl").splitlines())
+        self.assertEqual(sorted(int(each["value"]) for each in records), expected)
+
+    def test_an_export_that_is_stopped_says_that_it_is_incomplete(self) -> None:
+        browser = self.browser
+        topic = self.topic("stopped")
+        self.produce(topic, "one")
+        self.open(f"topics/{topic}")
+        self.see_values("one")
+        browser.hold_requests("SearchRecords")
+        browser.click("Export CSV")
+        browser.click("Stop and save")
+        browser.release_requests()
+        browser.see("Exported 0 records, which are not all. It was stopped.")
+        self.assertEqual(len(self.downloaded("stopped.incomplete.csv").splitlines()), 1)
+
     def test_a_record_is_produced_again_byte_for_byte(self) -> None:
         topic = self.topic("again")
         header = {"key": encoded("trace"), "value": encoded(b"\0\xfe")}

@@ -236,6 +236,11 @@ class DecodedRecords(SchemasCase):
             [str(value_id), "AVRO", "", f"0x{raw.hex()}"],
         )
         self.assertEqual((last["value"], last["value_error"]), (f"0x{raw[:7].hex()}", error))
+        browser.click("Export JSON")
+        exported = self.downloaded(f"{topic}.jsonl").decode().splitlines()
+        self.assertEqual(json.loads(exported[0])["decoded_value"], value)
+        printed = self.cluster.sh(f"weir consume {topic} --format json 2>/dev/null")
+        self.assertEqual(exported, printed.splitlines())
         browser.select("Search in", "JSON field of the key")
         browser.fill("Path", "shop")
         browser.fill("Search for", "north")

@@ -14,12 +14,20 @@ import { firstPage } from "./listing";
 import { parseRecordId } from "./positions";
 import { ProduceButton } from "./ProduceButton";
 import { RecordDialog } from "./RecordDialog";
+import { ExportButtons, ExportNotice, useRecordExport } from "./RecordExport";
+import type { RecordExport } from "./RecordExport";
 import { RecordFilters } from "./RecordFilters";
 import { RecordList } from "./RecordList";
 import { consumeCommand, isFiltered, requestOf, searchOf } from "./search";
 import type { SearchRequest } from "./search";
 
-function Results({ request, isLive }: { request: SearchRequest; isLive: boolean }): JSX.Element {
+interface ResultsProps {
+  request: SearchRequest;
+  isLive: boolean;
+  recordExport: RecordExport;
+}
+
+function Results({ request, isLive, recordExport }: ResultsProps): JSX.Element {
   const loads = useRef(0);
   const query = useLoad(
     JSON.stringify(request),
@@ -28,7 +36,15 @@ function Results({ request, isLive }: { request: SearchRequest; isLive: boolean 
   );
   return (
     <Loaded query={query}>
-      {({ page, load }) => <RecordList key={load} request={request} first={page} isLive={isLive} />}
+      {({ page, load }) => (
+        <RecordList
+          key={load}
+          request={request}
+          first={page}
+          isLive={isLive}
+          actions={<ExportButtons request={request} recordExport={recordExport} />}
+        />
+      )}
     </Loaded>
   );
 }
@@ -53,6 +69,7 @@ export function RecordBrowser({ topic, isReadOnly }: RecordBrowserProps): JSX.El
   const { parameters } = useLocation();
   const search = searchOf(parameters);
   const request = requestOf(topic, search);
+  const recordExport = useRecordExport();
   const opened = parseRecordId(parameters.get("record") ?? "");
   return (
     <>
@@ -76,10 +93,13 @@ export function RecordBrowser({ topic, isReadOnly }: RecordBrowserProps): JSX.El
       >
         <RecordFilters search={search} />
         {request ? (
-          <Results request={request} isLive={search.live} />
+          <Results request={request} isLive={search.live} recordExport={recordExport} />
         ) : (
           <Empty icon="search" title="Correct the marked field to search" />
         )}
+        <div className="record-notices record-export">
+          <ExportNotice {...recordExport} />
+        </div>
       </Card>
       {request && (
         <div className="field record-command">

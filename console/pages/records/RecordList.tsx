@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "react";
+import type { ReactNode } from "react";
 import type { PartitionError, Record as ApiRecord } from "weir-api";
 
 import { refresh } from "../../api/query";
@@ -13,7 +14,6 @@ import type { Column } from "../../ui/Table";
 import { formatPartitions } from "../groups/partitionLists";
 import { OpenTransactionNotice } from "../transactions/OpenTransactionNotice";
 import { InlinePart } from "./Decoded";
-import { ExportButton } from "./ExportButton";
 import { ROWS_MAX, useListing } from "./listing";
 import type { Listing, SearchPage } from "./listing";
 import { recordId } from "./positions";
@@ -120,7 +120,7 @@ function summaryOf(request: SearchRequest, listing: Listing): string {
   return `${shown} · searched ${listing.page.reached_end ? "all " : ""}${scanned}`;
 }
 
-export function RecordList(props: ListProps): JSX.Element {
+export function RecordList(props: ListProps & { actions: ReactNode }): JSX.Element {
   const { request, first, isLive } = props;
   const { listing, isLoading, error, loadMore } = useListing(request, first, isLive);
   const { path, parameters } = useLocation();
@@ -167,7 +167,7 @@ export function RecordList(props: ListProps): JSX.Element {
       {(listing.records.length > 0 || isFiltered(request) || hasMore) && (
         <footer className="pager">
           <span className="muted">{summaryOf(request, listing)}</span>
-          {listing.records.length > 0 && <ExportButton request={request} />}
+          {listing.records.length > 0 && props.actions}
           {hasMore && (
             <Button aria-busy={isLoading} onClick={loadMore}>
               {isLoading ? "Searching…" : moreLabel}

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The records of a list as a CSV file, which a spreadsheet reads as text.
 import type { Record as ApiRecord } from "weir-api";
-import { hexPairs, isComplete, partOf, payloadOf } from "./payload";
+import { hexPairs, isCompleteAsJson, partOf, payloadOf } from "./payload";
 import type { Part, Payload, RecordPart } from "./payload";
 
 const COLUMNS = ["partition", "offset", "time", "key", "value", "headers", "complete"];
 const PARTS: Part[] = ["key", "value"];
-// They follow for the keys, and for the values, if one of those names a schema.
+// They follow for the key and for the value, and are empty unless that names a schema.
 const SCHEMA_COLUMNS = ["schema_id", "schema_type", "error", "bytes"];
 
 // A spreadsheet would run a cell that begins like a formula, even in quotes. Where it separates
@@ -34,28 +34,29 @@ function timeText(milliseconds: string): string {
   return Number.isNaN(time.getTime()) ? milliseconds : time.toISOString();
 }
 
-function rowOf(record: ApiRecord, withSchemas: Part[]): string[] {
+function lineOf(cells: string[]): string {
+  return `${cells.map(cell).join(",")}\r\n`;
+}
+
+// The byte order mark makes Excel read it as UTF-8.
+export const CSV_HEADER = `\uFEFF${lineOf([
+  ...COLUMNS,
+  ...PARTS.flatMap((part) => SCHEMA_COLUMNS.map((name) => `${part}_${name}`)),
+])}`;
+
+export function csvLineOf(record: ApiRecord): string {
   const parts = { key: partOf(record, "key"), value: partOf(record, "value") };
   const headers = record.headers.map(
     ({ key, value, value_size }) =>
       `${fieldText(payloadOf(key))}=${fieldText(payloadOf(value, value_size))}`,
   );
-  return [
+  return lineOf([
     String(record.partition),
     record.offset,
     timeText(record.timestamp_ms),
     ...PARTS.map((part) => fieldText(parts[part].json ?? parts[part].raw)),
     headers.join("\n"),
-    String(isComplete(record) && !PARTS.some((part) => parts[part].json?.isTruncated)),
-    ...withSchemas.flatMap((part) => schemaCells(parts[part])),
-  ];
-}
-
-// The byte order mark makes Excel read it as UTF-8.
-export function csvOf(records: ApiRecord[]): string {
-  const withSchemas = PARTS.filter((part) => records.some((record) => record[`decoded_${part}`]));
-  const more = withSchemas.flatMap((part) => SCHEMA_COLUMNS.map((name) => `${part}_${name}`));
-  const table = [[...COLUMNS, ...more], ...records.map((record) => rowOf(record, withSchemas))];
-  const rows = table.map((row) => row.map(cell).join(","));
-  return `\uFEFF${rows.join("\r\n")}\r\n`;
+    String(isCompleteAsJson(record)),
+    ...PARTS.flatMap((part) => schemaCells(parts[part])),
+  ]);
 }

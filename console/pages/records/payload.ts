@@ -68,14 +68,25 @@ export function partOf(record: ApiRecord, part: Part): RecordPart {
   };
 }
 
+function isCut(encoded: string | undefined, size: number): boolean {
+  return encoded !== undefined && atob(encoded).length < size;
+}
+
 // Whether none of its fields was cut.
 export function isComplete(record: ApiRecord): boolean {
-  const payloads = [
-    payloadOf(record.key, record.key_size),
-    payloadOf(record.value, record.value_size),
-    ...record.headers.map(({ value, value_size }) => payloadOf(value, value_size)),
-  ];
-  return record.header_count === record.headers.length && !payloads.some((p) => p?.isTruncated);
+  return (
+    record.header_count === record.headers.length &&
+    !isCut(record.key, record.key_size) &&
+    !isCut(record.value, record.value_size) &&
+    !record.headers.some(({ value, value_size }) => isCut(value, value_size))
+  );
+}
+
+// The same, also for what its schemas decode.
+export function isCompleteAsJson(record: ApiRecord): boolean {
+  const isJsonCut = (field?: DecodedField): boolean =>
+    field !== undefined && utf8(field.json).length < field.json_size;
+  return isComplete(record) && !isJsonCut(record.decoded_key) && !isJsonCut(record.decoded_value);
 }
 
 export function hexPairs(bytes: Uint8Array): string[] {
