@@ -8,6 +8,8 @@ import io
 import json
 from typing import Any
 
+from selenium.webdriver.common.keys import Keys
+
 from tests.console.case import MARKUP, ConsoleCase, SecureConsoleCase
 from tests.stage.stage import eventually
 
@@ -353,6 +355,30 @@ class Records(ConsoleCase):
         self.produce(topic, "the tail goes on")
         self.browser.row("Records", {"Offset": "2", "Value": "the tail goes on"})
         self.assertIn("live=1", self.browser.fragment())
+
+    def test_json_is_produced_again_as_json(self) -> None:
+        browser = self.browser
+        topic = self.topic("documents")
+        self.produce(topic, '{"id": 1}', key=encoded("7"))
+        self.open(f"topics/{topic}?record=0-0")
+        browser.click("Produce again")
+        formats = [
+            browser.field(f"{part} format").get_property("value") for part in ("Key", "Value")
+        ]
+        self.assertEqual(formats, ["text", "json"])
+        browser.fill("Value", '{"id": 2')
+        browser.see("This is not valid JSON.")
+
+    def test_enter_leads_to_a_value_that_is_still_empty(self) -> None:
+        browser = self.browser
+        topic = self.topic("entered")
+        self.open(f"topics/{topic}")
+        browser.click("Produce record")
+        browser.until(lambda: browser.button("Produce").is_enabled(), "the form")
+        browser.fill("Key", "ada")
+        browser.press(Keys.ENTER, "typed")
+        browser.submit("Produce")
+        self.assertEqual(self.stored(topic), [(b"ada", b"typed", [])])
 
     def test_a_record_is_edited_and_produced_to_another_topic(self) -> None:
         browser = self.browser

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useState } from "react";
-import type { ReactNode } from "react";
+import { useRef, useState } from "react";
+import type { KeyboardEvent, ReactNode } from "react";
 import type { Record as ApiRecord } from "weir-api";
 
 import type { Call } from "../../api/consent";
@@ -139,6 +139,14 @@ export function ProduceDialog({ topic: origin, record, onClose }: ProduceDialogP
     valueSchema: encodesValue ? valueSchema : undefined,
   };
   const isWrong = isValueWrong || isPartitionWrong || isSchemaWrong || headers.some(headerError);
+  // Enter in a field submits the form, which would write a value that is not typed yet.
+  const valueInput = useRef<HTMLTextAreaElement>(null);
+  const goToEmptyValue = (event: KeyboardEvent): void => {
+    const isSubmit = event.key === "Enter" && (event.target as Element).matches("input, select");
+    if (!isSubmit || isTombstone || typedValue !== "") return;
+    event.preventDefault();
+    valueInput.current?.focus();
+  };
   const checkEncoding = async (dryRun: Call): Promise<ReactNode> => {
     await dryRun("Records/ProduceRecord", produceRequest(topic, draft));
     return <p className="muted">The JSON fits the schema.</p>;
@@ -158,80 +166,83 @@ export function ProduceDialog({ topic: origin, record, onClose }: ProduceDialogP
       maybeDone="The record may have been written. Look for it in the topic before you produce it again, or it may be there twice."
       onClose={onClose}
     >
-      {record && (
-        <TextField
-          label="Topic"
-          hint="What you do not edit is copied byte for byte, with the current time."
-          value={typedTopic}
-          onChange={setTopic}
-        />
-      )}
-      <div className="draft-key">
-        <TextField
-          label="Key"
-          placeholder="No key"
-          error={!key && FORMAT_ERRORS[keyFormat]}
-          value={typedKey}
-          onChange={keyField.setText}
-        />
-        <SelectField
-          label="Key format"
-          options={FORMATS}
-          value={keyFormat}
-          onChange={keyField.setFormat}
-        />
-        <SelectField
-          label="Value format"
-          options={FORMATS}
-          value={valueFormat}
-          onChange={valueField.setFormat}
-        />
-        <TextField
-          label="Partition"
-          inputMode="numeric"
-          placeholder="Automatic"
-          error={isPartitionWrong && PARTITION_ERROR}
-          value={typedPartition}
-          onChange={setPartition}
-        />
-      </div>
-      <SubjectNotice {...keyField} />
-      <SubjectNotice {...valueField} />
-      {keyFormat === "schema" && !keyField.kept && (
-        <EncodingFields
-          title="Key"
-          defaultSubject={`${topic}-key`}
-          hasMessage={!encodesValue}
-          value={keyEncoding}
-          onChange={setKeyEncoding}
-        />
-      )}
-      {encodesValue && (
-        <EncodingFields
-          title="Value"
-          defaultSubject={`${topic}-value`}
-          hasMessage
-          value={valueEncoding}
-          onChange={setValueEncoding}
-        />
-      )}
-      {!isTombstone && (
-        <Field
-          label="Value"
-          error={isValueWrong && typedValue !== "" && FORMAT_ERRORS[valueFormat]}
-        >
-          <textarea
-            className="mono"
-            rows={7}
-            spellCheck={false}
-            placeholder={PLACEHOLDERS[valueFormat]}
-            value={typedValue}
-            onChange={(event) => valueField.setText(event.target.value)}
+      <div className="stack" onKeyDown={goToEmptyValue}>
+        {record && (
+          <TextField
+            label="Topic"
+            hint="What you do not edit is copied byte for byte, with the current time."
+            value={typedTopic}
+            onChange={setTopic}
           />
-        </Field>
-      )}
-      <Checkbox label="Tombstone (null value)" value={isTombstone} onChange={setTombstone} />
-      <HeaderFields headers={headers} onChange={setHeaders} />
+        )}
+        <div className="draft-key">
+          <TextField
+            label="Key"
+            placeholder="No key"
+            error={!key && FORMAT_ERRORS[keyFormat]}
+            value={typedKey}
+            onChange={keyField.setText}
+          />
+          <SelectField
+            label="Key format"
+            options={FORMATS}
+            value={keyFormat}
+            onChange={keyField.setFormat}
+          />
+          <SelectField
+            label="Value format"
+            options={FORMATS}
+            value={valueFormat}
+            onChange={valueField.setFormat}
+          />
+          <TextField
+            label="Partition"
+            inputMode="numeric"
+            placeholder="Automatic"
+            error={isPartitionWrong && PARTITION_ERROR}
+            value={typedPartition}
+            onChange={setPartition}
+          />
+        </div>
+        <SubjectNotice {...keyField} />
+        <SubjectNotice {...valueField} />
+        {keyFormat === "schema" && !keyField.kept && (
+          <EncodingFields
+            title="Key"
+            defaultSubject={`${topic}-key`}
+            hasMessage={!encodesValue}
+            value={keyEncoding}
+            onChange={setKeyEncoding}
+          />
+        )}
+        {encodesValue && (
+          <EncodingFields
+            title="Value"
+            defaultSubject={`${topic}-value`}
+            hasMessage
+            value={valueEncoding}
+            onChange={setValueEncoding}
+          />
+        )}
+        {!isTombstone && (
+          <Field
+            label="Value"
+            error={isValueWrong && typedValue !== "" && FORMAT_ERRORS[valueFormat]}
+          >
+            <textarea
+              ref={valueInput}
+              className="mono"
+              rows={7}
+              spellCheck={false}
+              placeholder={PLACEHOLDERS[valueFormat]}
+              value={typedValue}
+              onChange={(event) => valueField.setText(event.target.value)}
+            />
+          </Field>
+        )}
+        <Checkbox label="Tombstone (null value)" value={isTombstone} onChange={setTombstone} />
+        <HeaderFields headers={headers} onChange={setHeaders} />
+      </div>
     </ActionDialog>
   );
 }

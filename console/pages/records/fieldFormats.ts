@@ -41,11 +41,16 @@ export interface TypedField {
   format?: Format;
 }
 
+// A bare number or word is more likely text.
+function isJsonDocument(text: string): boolean {
+  return /^\s*[{[]/.test(text) && jsonTokens(text) !== undefined;
+}
+
 // Browsers change the line breaks in a form field, so those that it cannot hold are edited as hex.
 export function typedFieldOf({ raw, json }: RecordPart, isMultiline: boolean): TypedField {
   if (!raw) return { text: "" };
   if (json?.text !== undefined && !json.isTruncated) return { text: json.text, format: "schema" };
   if (raw.text !== undefined && !(isMultiline ? /\r/ : /[\r\n]/).test(raw.text))
-    return { text: raw.text, format: "text" };
+    return { text: raw.text, format: isJsonDocument(raw.text) ? "json" : "text" };
   return { text: hexPairs(raw.bytes).join(" "), format: "hex" };
 }
