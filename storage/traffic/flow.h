@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts records and bytes, and keeps a moving average of their rate. A value.
+// Counts records and bytes, and knows their rate during the last minute. A value.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include "common/base/time.h"
@@ -14,14 +15,16 @@ class Flow {
 
   int64_t records() const { return records_; }
   int64_t bytes() const { return bytes_; }
-  // Of late: what is a minute old counts 1/e as much.
+  // The average of the last minute.
   double BytesPerSecond(Instant now) const;
 
  private:
   int64_t records_ = 0;
   int64_t bytes_ = 0;
-  double rate_ = 0;
-  Instant rate_at_;
+  // The bytes of each quarter of a minute, from the one numbered `newest_` backwards. The last
+  // minute reaches into five of them.
+  std::array<int64_t, 5> slots_ = {};
+  int64_t newest_ = 0;
 };
 
 }  // namespace weir::traffic
