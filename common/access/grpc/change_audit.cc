@@ -70,6 +70,7 @@ std::string ScalarText(const Message& message, const FieldDescriptor& field, int
     if (id) return field.name() == "request_id" ? LowerHex(bytes) : id->ToString();
   }
   protobuf::TextFormat::Printer printer;
+  printer.SetUseUtf8StringEscaping(true);
   printer.SetTruncateStringFieldLongerThan(kValueBytesMax);
   std::string text;
   printer.PrintFieldValueToString(message, &field, index, &text);

@@ -190,6 +190,9 @@ TEST(AuditText, HasNoSecretsAndIsOneBoundedLine) {
   admin::v1::DeleteUserRequest deletion;
   deletion.set_request_id(std::string(16, '\xa7'));
   EXPECT_EQ(access::AuditTextOf(deletion), "request_id: a7a7a7a7a7a7a7a7a7a7a7a7a7a7a7a7");
+  deletion.Clear();
+  deletion.set_name("users/Zoë Müller");
+  EXPECT_EQ(access::AuditTextOf(deletion), R"(name: "users/Zoë Müller")");
 
   admin::v1::UpdateConfigsRequest configs;
   for (const char* key : {"ssl.key.password", "retention.ms"}) {
