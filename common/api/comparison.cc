@@ -3,6 +3,7 @@
 
 #include <google/protobuf/reflection.h>
 
+#include <cctype>
 #include <charconv>
 #include <span>
 #include <utility>
@@ -29,6 +30,11 @@ bool Resembles(std::string_view text, std::string_view pattern) {
   return text.ends_with(pattern);
 }
 
+std::string InLowerCase(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return text;
+}
+
 template <class T>
 bool Holds(const T& held, Comparator comparator, const T& value) {
   switch (comparator) {
@@ -43,6 +49,10 @@ bool Holds(const T& held, Comparator comparator, const T& value) {
     case Comparator::kEqual:
     case Comparator::kHas:
       if constexpr (std::is_same_v<T, std::string>) return Resembles(held, value);
+      return held == value;
+    case Comparator::kEqualInAnyCase:
+      if constexpr (std::is_same_v<T, std::string>)
+        return Resembles(InLowerCase(held), InLowerCase(value));
       return held == value;
     case Comparator::kUnequal:
       return !Holds(held, Comparator::kEqual, value);

@@ -9,7 +9,16 @@
 
 namespace weir::api {
 
-enum class Comparator { kEqual, kUnequal, kLess, kAtMost, kGreater, kAtLeast, kHas };
+enum class Comparator {
+  kEqual,
+  kUnequal,
+  kLess,
+  kAtMost,
+  kGreater,
+  kAtLeast,
+  kHas,
+  kEqualInAnyCase
+};
 
 // Refused where the field cannot have such a value.
 Answer<Filter> Comparison(const FieldPath& path, Comparator comparator, const std::string& value);

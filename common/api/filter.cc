@@ -21,9 +21,9 @@ constexpr std::string_view kWordEnds = " \t\r\n()<>=!:\"'";
 
 // The longer of two that begin alike comes first.
 constexpr std::pair<std::string_view, Comparator> kComparators[] = {
-    {"<=", Comparator::kAtMost}, {">=", Comparator::kAtLeast}, {"!=", Comparator::kUnequal},
-    {"<", Comparator::kLess},    {">", Comparator::kGreater},  {"=", Comparator::kEqual},
-    {":", Comparator::kHas}};
+    {"<=", Comparator::kAtMost}, {">=", Comparator::kAtLeast},      {"!=", Comparator::kUnequal},
+    {"<", Comparator::kLess},    {">", Comparator::kGreater},       {"=", Comparator::kEqual},
+    {":", Comparator::kHas},     {"~", Comparator::kEqualInAnyCase}};
 
 class Parser {
  public:
@@ -79,17 +79,19 @@ class Parser {
   }
 
   Answer<Filter> Restriction() {
-    if (Word().empty()) return Expected("the name of a field");
-    const auto path = PathIn(type_, Word());
+    // A value without quotes may contain a tilde, and a field's name may not.
+    const std::string_view field = Word().substr(0, Word().find('~'));
+    if (field.empty()) return Expected("the name of a field");
+    const auto path = PathIn(type_, field);
     if (!path) return std::unexpected(path.error());
-    Take(Word());
+    Take(field);
     for (const auto& [sign, comparator] : kComparators) {
       if (!Take(sign)) continue;
       const auto value = Value();
       if (!value) return std::unexpected(value.error());
       return Comparison(*path, comparator, *value);
     }
-    return Expected("one of = != < <= > >= :");
+    return Expected("one of = != < <= > >= : ~");
   }
 
   Answer<std::string> Value() {

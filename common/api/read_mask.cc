@@ -36,7 +36,7 @@ void ReadMask::Trim(Message& message, FieldPath& at) const {
   at.emplace_back();
   for (const auto* field : present) {
     at.back() = field;
-    if (whole_.contains(at)) continue;
+    if (whole_.contains(at) || field->name() == "caveats") continue;
     if (!entered_.contains(at)) {
       reflection.ClearField(&message, field);
     } else if (!field->is_repeated()) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -40,6 +41,27 @@ google::protobuf::FieldMask MaskIn(const Message& request) {
   google::protobuf::FieldMask mask;
   mask.CopyFrom(request.GetReflection()->GetMessage(request, Field(request, "read_mask")));
   return mask;
+}
+
+// Returns how many are left.
+int KeepItems(Message& message, const FieldDescriptor* list, const Filter& keeps) {
+  const google::protobuf::Reflection& reflection = *message.GetReflection();
+  int kept = 0;
+  for (int i = 0; i < reflection.FieldSize(message, list); ++i) {
+    if (keeps(reflection.GetRepeatedMessage(message, list, i)))
+      reflection.SwapElements(&message, list, kept++, i);
+  }
+  while (reflection.FieldSize(message, list) > kept) reflection.RemoveLast(&message, list);
+  return kept;
+}
+
+// Each page repeats the caveats of its list.
+void DropRepeatedCaveats(Message& response) {
+  const FieldDescriptor* field = Field(response, "caveats");
+  if (field == nullptr) return;
+  std::set<std::string> seen;
+  KeepItems(response, field,
+            [&](const Message& caveat) { return seen.insert(caveat.SerializeAsString()).second; });
 }
 
 // One call that selects.
@@ -86,10 +108,11 @@ class Selection : public std::enable_shared_from_this<Selection> {
                                     "the answer is no valid " + page->GetTypeName()}),
                     {});
     }
-    if (filter_) wanted_ -= KeepMatching(*page);
+    if (filter_) wanted_ -= KeepItems(*page, items(), filter_);
     response_->MergeFrom(*page);
     const std::string token = TextIn(*page, "next_page_token");
     if (wanted_ > 0 && !token.empty() && ++pages_ < kPagesMax) return AskAfter(token);
+    DropRepeatedCaveats(*response_);
     mask_.Trim(*response_);
     reply_(host::CallStatus::Ok(), edge::Encode(*response_));
   }
@@ -100,18 +123,6 @@ class Selection : public std::enable_shared_from_this<Selection> {
     request_->GetReflection()->SetString(request_.get(), Field(*request_, "page_token"), token);
     request_->GetReflection()->SetInt32(request_.get(), Field(*request_, "page_size"), wanted_);
     Ask();
-  }
-
-  // How many are left.
-  int KeepMatching(Message& page) const {
-    const google::protobuf::Reflection& reflection = *page.GetReflection();
-    int kept = 0;
-    for (int i = 0; i < reflection.FieldSize(page, items()); ++i) {
-      if (filter_(reflection.GetRepeatedMessage(page, items(), i)))
-        reflection.SwapElements(&page, items(), kept++, i);
-    }
-    while (reflection.FieldSize(page, items()) > kept) reflection.RemoveLast(&page, items());
-    return kept;
   }
 
   const host::UnaryMethod method_;

@@ -74,6 +74,8 @@ TEST_F(Selections, CompareNumbersTextsAndBooleans) {
   EXPECT_EQ(Matching("node_id > -1 AND node_id <= 2"), "12");
   EXPECT_EQ(Matching("rack = eu-west"), "135");
   EXPECT_EQ(Matching("rack = eu"), "");
+  EXPECT_EQ(Matching("rack = EU-*"), "");
+  EXPECT_EQ(Matching("rack ~ EU-* AND rack~'*weST' AND rack != a~b"), "135");
   EXPECT_EQ(Matching("rack = 'e*-*t'"), "135");
   EXPECT_EQ(Matching("rack = eu-w*west"), "");
   EXPECT_EQ(Matching(R"(rack = "us \"east\"")"), "246");
@@ -92,7 +94,7 @@ TEST_F(Selections, SayWhatIsWrongWithAFilter) {
   EXPECT_TRUE(Matching("zone = a").starts_with("filter: Node has no field 'zone'; it has name, "));
   EXPECT_EQ(Matching("node_id = 1x"),
             "filter: node_id is a whole number (int32), and '1x' is none");
-  EXPECT_EQ(Matching("rack"), "filter: expected one of = != < <= > >= : at the end");
+  EXPECT_EQ(Matching("rack"), "filter: expected one of = != < <= > >= : ~ at the end");
   EXPECT_EQ(Matching("rack = a and b"), "filter: expected AND or OR at 'and b'");
   EXPECT_EQ(Matching("rack = \"a"), "filter: expected a quote that is closed at '\"a'");
   EXPECT_EQ(Matching("(rack = a"), "filter: expected AND, OR or ) at the end");
