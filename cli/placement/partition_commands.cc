@@ -5,6 +5,7 @@
 #include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/output/list_caveats.h"
 #include "cli/output/progress_bar.h"
 #include "cli/placement/commands.h"
 #include "cli/placement/operations.h"
@@ -42,6 +43,7 @@ host::Task<int> List(Cluster& cluster, Common common, ListOptions options) {
                  ListOf(each.removing()), each.why_leaderless()});
   }
   Print(common, listing);
+  NoteCaveatsOf(*answer);
   co_return kOk;
 }
 

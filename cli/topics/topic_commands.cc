@@ -10,6 +10,7 @@
 #include "cli/command/pages.h"
 #include "cli/command/topic_selection.h"
 #include "cli/consume/commands.h"
+#include "cli/output/list_caveats.h"
 #include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
 #include "cli/tiering/commands.h"
@@ -136,6 +137,7 @@ host::Task<int> List(Cluster& cluster, Common common, std::vector<std::string> p
                  IdText(topic.topic_id()), FormatMoment({topic.created_at_ms()})});
   }
   Print(common, listing);
+  NoteCaveatsOf(*answer);
   co_return kOk;
 }
 

@@ -151,11 +151,22 @@ bool AclIndex::Covers(Resource resource, PatternType pattern_type) const {
 
 bool AclIndex::AnyAllow(std::string_view principal, std::string_view host, Operation operation,
                         ResourceType type, const std::function<bool(const Acl&)>& holds) const {
+  return Any(principal, host, operation, type, Permission::kAllow, holds);
+}
+
+bool AclIndex::HasDeny(std::string_view principal, std::string_view host, Operation operation,
+                       ResourceType type) const {
+  return Any(principal, host, operation, type, Permission::kDeny, [](const Acl&) { return true; });
+}
+
+bool AclIndex::Any(std::string_view principal, std::string_view host, Operation operation,
+                   ResourceType type, Permission permission,
+                   const std::function<bool(const Acl&)>& holds) const {
   const auto found = by_principal_.find(principal);
   if (found == by_principal_.end()) return false;
   bool is_found = false;
   const auto test = [&](const Entry& entry) {
-    if (is_found || entry.permission != Permission::kAllow) return;
+    if (is_found || entry.permission != permission) return;
     is_found = Names(entry.operation, operation) && holds(*entry.acl);
   };
   return TreeOf(found->second, type).AnyOf([&](const Patterns<ByHost>& patterns) {

@@ -54,8 +54,15 @@ class AclIndex {
   // with that operation or ALL.
   bool AnyAllow(std::string_view principal, std::string_view host, Operation operation,
                 ResourceType type, const std::function<bool(const Acl&)>& holds) const;
+  // Whether that principal has such a DENY.
+  bool HasDeny(std::string_view principal, std::string_view host, Operation operation,
+               ResourceType type) const;
 
  private:
+  bool Any(std::string_view principal, std::string_view host, Operation operation,
+           ResourceType type, Permission permission,
+           const std::function<bool(const Acl&)>& holds) const;
+
   // What belongs to the literal and to the prefixed pattern of one name. The wildcard is filed as
   // the empty prefix.
   template <class T>

@@ -83,6 +83,23 @@ class Authorizer::Rules {
     return is_allowed;
   }
 
+  bool AllowsOnAll(const Identity& identity, std::string_view host, Operation operation,
+                   ResourceType type) const {
+    if (const auto decision = DecideWithoutAcls(identity)) return decision->is_allowed();
+    bool is_allowed =
+        Collect(identity, {host, operation, {type, ""}, PatternType::kPrefixed}).allow != nullptr;
+    ForEachPrincipalOf(identity, [&](std::string_view principal) {
+      is_allowed = is_allowed && !index_.HasDeny(principal, host, operation, type);
+    });
+    return is_allowed;
+  }
+
+  std::vector<std::string> PrincipalsOf(const Identity& identity) const {
+    std::vector<std::string> principals;
+    ForEachPrincipalOf(identity, [&](std::string_view each) { principals.emplace_back(each); });
+    return principals;
+  }
+
  private:
   void Bind(const std::string& role, const Role& binding) {
     for (const std::string& member : binding.members) roles_by_member_[member].insert(role);
@@ -170,6 +187,15 @@ Decision Authorizer::Decide(const AccessRequest& request) const { return rules_-
 bool Authorizer::AllowsOnAny(const Identity& identity, std::string_view host, Operation operation,
                              ResourceType type) const {
   return rules_->AllowsOnAny(identity, host, operation, type);
+}
+
+bool Authorizer::AllowsOnAll(const Identity& identity, std::string_view host, Operation operation,
+                             ResourceType type) const {
+  return rules_->AllowsOnAll(identity, host, operation, type);
+}
+
+std::vector<std::string> Authorizer::PrincipalsOf(const Identity& identity) const {
+  return rules_->PrincipalsOf(identity);
 }
 
 std::string Explain(const AccessRequest& request, const Decision& decision) {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/security/acl.h"
 #include "common/security/identity.h"
@@ -71,6 +72,12 @@ class Authorizer {
   // authorizeByResourceType. Takes time in proportion to the identity's ACLs.
   bool AllowsOnAny(const Identity& identity, std::string_view host, Operation operation,
                    ResourceType type) const;
+  // Whether it is allowed on every name of that type by rules that name the identity, so that the
+  // result tells nothing about the resources or the ACLs of others.
+  bool AllowsOnAll(const Identity& identity, std::string_view host, Operation operation,
+                   ResourceType type) const;
+  // The principals whose ACLs apply to the identity: itself, its groups, User:*, and their roles.
+  std::vector<std::string> PrincipalsOf(const Identity& identity) const;
 
  private:
   class Rules;

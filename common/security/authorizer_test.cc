@@ -64,6 +64,22 @@ TEST_F(AuthorizerTest, DenyWinsOverAMoreSpecificAllowAndIsNamed) {
             "denied by the ACL DENY User:* ALL on TOPIC prefixed ord from *");
 }
 
+TEST_F(AuthorizerTest, AllNamesAreAllowedOnlyByAWildcardWithoutADeny) {
+  const auto describes_all = [&](const std::vector<Acl>& acls) {
+    state_.acls = {};
+    for (const Acl& acl : acls) state_.acls.Set(acl, {});
+    authorizer_.Update(state_);
+    return authorizer_.AllowsOnAll(alice_, "10.0.0.1", kDescribe, ResourceType::kTopic);
+  };
+  const Acl wildcard = AllowOnTopic("Group:sales", kRead, "*");
+  EXPECT_FALSE(describes_all({}));
+  EXPECT_FALSE(describes_all({Prefixed(AllowOnTopic("User:alice", kAll, "o"))}));
+  EXPECT_TRUE(describes_all({wildcard}));
+  EXPECT_TRUE(describes_all({wildcard, Denying(AllowOnTopic("User:alice", kRead, "pay"))}));
+  EXPECT_TRUE(describes_all({wildcard, Denying(AllowOnTopic("User:bob", kAll, "pay"))}));
+  EXPECT_FALSE(describes_all({wildcard, Denying(AllowOnTopic("User:*", kAll, "pay"))}));
+}
+
 TEST_F(AuthorizerTest, OnlyAnAllowImpliesOtherOperations) {
   SetAcls({AllowOnTopic("User:alice", kWrite, "a"), Denying(AllowOnTopic("User:alice", kRead, "a")),
            AllowOnTopic("User:alice", kAlterConfigs, "b")});

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/access/security_services.h"
+#include "common/api/caveats.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/leader_racks.h"
 #include "common/metadata/mirror.h"
@@ -131,6 +132,7 @@ Answer<admin::v1::ListTopicsResponse> ListTopics(const Image& image,
   auto page = PageOf(request.page_size(), request.page_token());
   if (!page) return std::unexpected(page.error());
   admin::v1::ListTopicsResponse response;
+  if (const auto why = filter.WhyPartial()) api::AddCaveat(response, "topics", api::kPartial, *why);
   const UsedTopics used = UsedTopicsOf(image);
   auto at = image.topic_ids.LowerBound(page->after);
   if (at != image.topic_ids.end() && at->first == page->after) ++at;
@@ -262,6 +264,9 @@ Answer<admin::v1::ListPartitionsResponse> ListPartitions(
     from = {*topic, PartitionIndex(index->value())};
   }
   admin::v1::ListPartitionsResponse response;
+  if (const auto why = filter.WhyPartial(); why && !only) {
+    api::AddCaveat(response, "partitions", api::kPartial, *why);
+  }
   std::string last;
   auto at = image.partitions.LowerBound(from);
   if (!page->after.empty() && at != image.partitions.end() && at->first == from) ++at;

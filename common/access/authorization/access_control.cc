@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/access/authorization/access_control.h"
 
+#include <cctype>
 #include <map>
 #include <utility>
 
@@ -173,6 +174,16 @@ ListingFilter::~ListingFilter() {
   control_.parts_->Record(caller_, action_, RequestOf(caller_, operation_, {type_, *first_denied_}),
                           AuditOutcome::kWouldDeny,
                           "the listing would be empty: no ACL allows any of its items");
+}
+
+std::optional<std::string> ListingFilter::WhyPartial() const {
+  if (!control_.is_enforcing() ||
+      control_.authorizer().AllowsOnAll(IdentityOf(caller_), HostOf(caller_), operation_, type_)) {
+    return std::nullopt;
+  }
+  std::string noun(NameOf(type_));
+  for (char& letter : noun) letter = letter == '_' ? ' ' : static_cast<char>(std::tolower(letter));
+  return "ACLs hide any " + noun + " on which you lack " + std::string(NameOf(operation_)) + ".";
 }
 
 bool ListingFilter::Check(std::string_view name) {

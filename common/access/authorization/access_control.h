@@ -92,6 +92,9 @@ class ListingFilter {
   ListingFilter& operator=(const ListingFilter&) = delete;
 
   bool Shows(std::string_view name) { return !control_.is_enabled() || Check(name); }
+  // A sentence for the caller, if the listing may lack items. It follows from the caller's rights
+  // alone. If it depended on the items, searching and paging would reveal the hidden names.
+  std::optional<std::string> WhyPartial() const;
 
  private:
   bool Check(std::string_view name);
