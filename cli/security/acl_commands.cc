@@ -89,6 +89,7 @@ host::Task<client::Outcome<std::vector<admin::Acl>>> FindAcls(Cluster& cluster, 
   for (const admin::AclFilter& filter : filters) {
     admin::ListAclsRequest request;
     *request.mutable_matching() = filter;
+    request.set_include_inherited(true);
     const auto all =
         co_await AskAllPages<admin::ListAclsResponse>(cluster, "Acls/ListAcls", request);
     if (!all) co_return std::unexpected(all.error());
@@ -99,10 +100,17 @@ host::Task<client::Outcome<std::vector<admin::Acl>>> FindAcls(Cluster& cluster, 
   co_return found;
 }
 
-host::Task<int> ListAcls(Cluster& cluster, Common common, Filters filters) {
-  const auto found = co_await FindAcls(cluster, std::move(filters));
+host::Task<int> ListAcls(Cluster& cluster, Common common, Filters filters, bool shows_inherited) {
+  auto found = co_await FindAcls(cluster, filters);
   if (!found) co_return Complain(found.error());
+  const admin::AclFilter& filter = filters.front();
+  const size_t left_out = std::erase_if(*found, [&](const admin::Acl& acl) {
+    return !shows_inherited && filter.has_principal() && acl.principal() != filter.principal();
+  });
   Print(common, ListingOf(*found));
+  if (left_out > 0) {
+    std::cerr << "weir: note: ACLs of roles or of User:* apply too; add --inherited to see them\n";
+  }
   co_return kOk;
 }
 
@@ -214,15 +222,21 @@ std::shared_ptr<AclArguments> AddFilter(CLI::App* verb, Invocation& invocation) 
 void AddListAcls(CLI::App* noun, Invocation& invocation) {
   CLI::App* list = noun->add_subcommand("list", "List ACLs");
   list->footer(
-      "Examples:\n  weir acl list\n  weir acl list alice\n"
+      "Examples:\n  weir acl list\n  weir acl list alice --inherited\n"
       "  weir acl list --applies-to topic:orders-eu");
   auto arguments = AddFilter(list, invocation);
   list->add_option("--applies-to", arguments->applies_to,
                    "Only ACLs that cover this resource: by name, prefix or wildcard")
       ->check(NotEmpty())
       ->excludes("--resource");
-  OnNamed(list, invocation, [arguments](const Common& common) {
-    return RunParsed(common, FiltersOf(*arguments), ListAcls);
+  auto shows_inherited = std::make_shared<bool>();
+  list->add_flag("--inherited", *shows_inherited,
+                 "Also the ACLs that the principal gets through its roles, or as User:*");
+  OnNamed(list, invocation, [arguments, shows_inherited](const Common& common) {
+    return RunParsed(common, FiltersOf(*arguments),
+                     [&](Cluster& cluster, const Common&, const Filters& filters) {
+                       return ListAcls(cluster, common, filters, *shows_inherited);
+                     });
   });
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -64,15 +65,28 @@ v1::DeleteAclsResponse RemovedAcls(const decide::Outcome& outcome) {
   return response;
 }
 
+// A role is not a member of anything, nor one of User:*.
+std::set<std::string> WithInherited(const AccessControl& access, const std::string& principal) {
+  if (principal.starts_with(security::kRolePrefix)) return {principal};
+  const auto all = access.authorizer().PrincipalsOf({principal, {}});
+  return {all.begin(), all.end()};
+}
+
 Answer<v1::ListAclsResponse> ListAcls(const AccessControl& access, const metadata::Image& image,
                                       const v1::ListAclsRequest& request) {
   if (!access.is_enabled()) return RefuseWithoutAuthorization();
-  const auto filter = security::FromMessage(request.matching());
+  auto filter = security::FromMessage(request.matching());
   if (!filter) return std::unexpected(filter.error());
+  std::set<std::string> principals;
+  if (request.include_inherited() && filter->principal) {
+    principals = WithInherited(access, *filter->principal);
+    filter->principal.reset();
+  }
   return ListPage<v1::ListAclsResponse>(
       image, image.security.acls, request,
       [&](v1::ListAclsResponse& response, const security::Acl& acl, std::monostate) -> size_t {
         if (!filter->Matches(acl)) return 0;
+        if (!principals.empty() && !principals.contains(acl.principal)) return 0;
         v1::Acl& out = *response.add_acls();
         out = security::ToMessage(acl);
         if (!IsMirrored(image, &metadata::Mirror::copied_acls,
