@@ -49,6 +49,7 @@ void NodeDisks::AddTo(node::v1::Heartbeat& heartbeat) {
     disk->set_free_bytes(static_cast<int64_t>(room->second.free));
     disk->set_reserved_bytes(static_cast<int64_t>(room->second.kept));
     disk->set_full(room->second.is_full);
+    disk->set_file_system(room->second.file_system);
   }
   // Which of them lay where, only they could say.
   std::string reasons;

@@ -17,6 +17,13 @@ namespace admin = weir::admin::v1;
 
 constexpr Duration kLookAgain = std::chrono::milliseconds(500);
 
+// Programs get the API's word, which stays the same when the work is done.
+std::string DutyOf(const Common& common, const admin::Node& node) {
+  if (common.for_programs() || node.replica_count() > 0) return node.duty();
+  if (node.duty() == "draining") return "drained";
+  return node.duty() == "decommissioning" ? "decommissioned" : node.duty();
+}
+
 host::Task<int> ListNodes(Cluster& cluster, Common common) {
   Listing listing({"node", "state", "duty", "client_endpoint", "internal_endpoint", "rack",
                    "replicas", "leaders", "version", "clock_ahead_ms"});
@@ -32,8 +39,8 @@ host::Task<int> ListNodes(Cluster& cluster, Common common) {
       if (listener.name() == "internal") internal_at = at;
     }
     const Json ahead = node.has_clock_ahead_ms() ? Json(node.clock_ahead_ms()) : Json();
-    listing.Add({node.node_id(), node.state(), node.duty(), client_at, internal_at, node.rack(),
-                 node.replica_count(), node.leader_count(), node.version(), ahead});
+    listing.Add({node.node_id(), node.state(), DutyOf(common, node), client_at, internal_at,
+                 node.rack(), node.replica_count(), node.leader_count(), node.version(), ahead});
   }
   Print(common, listing);
   co_return kOk;
@@ -45,10 +52,10 @@ struct NodeOptions {
   std::string name() const { return "nodes/" + std::to_string(node); }
 };
 
-Json Describe(const admin::Node& node) {
+Json Describe(const Common& common, const admin::Node& node) {
   return {{"node", node.node_id()},
           {"state", node.state()},
-          {"duty", node.duty()},
+          {"duty", DutyOf(common, node)},
           {"replicas", node.replica_count()},
           {"leaders", node.leader_count()}};
 }
@@ -75,7 +82,7 @@ host::Task<int> ShowEmptying(Cluster& cluster, Common common, NodeOptions option
     const bool is_undrained = node.duty() == "serving";
     if (is_empty || is_undrained || next >= deadline) {
       bar.End();
-      Json object = Describe(node);
+      Json object = Describe(common, node);
       if (!operation.empty()) object["operation"] = NumberOf(operation);
       PrintObject(common, object);
       if (is_empty || options.wait_seconds == 0) co_return kOk;
@@ -150,11 +157,14 @@ Listing DisksOf(const Common& common, const admin::Node& node) {
     auto id = DirectoryId::FromBytes(directory.directory_id());
     // A node that is away, or is older than the question, says nothing of its room.
     const bool is_said = directory.total_bytes() > 0;
-    auto said = [&](int64_t bytes) { return is_said ? BytesFor(common, bytes) : Json(); };
+    auto said = [&](const char* field, Json value) {
+      return FigureOf(directory, field, is_said ? std::move(value) : Json());
+    };
     listing.Add({id ? id->ToString() : "", directory.state(), directory.replica_count(),
-                 directory.path(), said(directory.free_bytes()), said(directory.reserved_bytes()),
-                 said(directory.total_bytes()), is_said ? Json(directory.full()) : Json(),
-                 directory.failure()});
+                 directory.path(), said("free_bytes", BytesFor(common, directory.free_bytes())),
+                 said("reserved_bytes", BytesFor(common, directory.reserved_bytes())),
+                 said("total_bytes", BytesFor(common, directory.total_bytes())),
+                 said("full", directory.full()), directory.failure()});
   }
   return listing;
 }
@@ -173,7 +183,7 @@ host::Task<int> ShowNode(Cluster& cluster, Common common, NodeOptions options) {
   Listing listeners({"listener", "host", "port"});
   for (const auto& each : node.listeners()) listeners.Add({each.name(), each.host(), each.port()});
   const Listing disks = DisksOf(common, node);
-  Json object = Describe(node);
+  Json object = Describe(common, node);
   object.update(
       {{"rack", node.rack()},
        {"version", node.version()},

@@ -80,6 +80,9 @@ struct Space {
   uint64_t total = 0;
   // What this process may still fill.
   uint64_t free = 0;
+  // The same for all directories on it, also in other processes, and different on other machines.
+  // 0: not known.
+  uint64_t file_system = 0;
 };
 
 // What the device under a Disk is doing, for all threads and directories that use it.

@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "common/api/caveats.h"
 #include "common/metadata/records.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/names.h"
@@ -37,6 +38,15 @@ decide::Clocks::Comparison CompareClocks(const Health* health) {
   return health ? health->CompareClocks() : decide::Clocks::Comparison();
 }
 
+void MarkSpaceUnknown(admin::v1::Directory& directory) {
+  const char* reason = directory.state() == "working"
+                           ? "The node is offline, or has not measured its disks yet."
+                           : "The directory does not work, so it is not measured.";
+  for (const char* field : {"total_bytes", "free_bytes", "reserved_bytes", "full"}) {
+    api::AddCaveat(directory, field, api::kUnknown, reason);
+  }
+}
+
 admin::v1::Node DescribeNode(const metadata::Node& node, const Load& load,
                              const decide::Clocks::Comparison& clocks, const Health* health) {
   admin::v1::Node out;
@@ -65,6 +75,7 @@ admin::v1::Node DescribeNode(const metadata::Node& node, const Load& load,
     directory->set_free_bytes(disk->free_bytes());
     directory->set_reserved_bytes(disk->reserved_bytes());
     directory->set_full(disk->full());
+    if (disk->file_system() != 0) directory->set_file_system(std::to_string(disk->file_system()));
     directory->set_failure(Legible(disk->failure()));
   };
   std::map<DirectoryId, int32_t> rest = load.by_directory;
@@ -73,6 +84,9 @@ admin::v1::Node DescribeNode(const metadata::Node& node, const Load& load,
     rest.erase(id);
   }
   for (const auto& [id, replicas] : rest) add(id, "gone", replicas);
+  for (admin::v1::Directory& each : *out.mutable_directories()) {
+    if (each.total_bytes() == 0 || each.state() != "working") MarkSpaceUnknown(each);
+  }
   return out;
 }
 

@@ -4,12 +4,14 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <glog/logging.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <fstream>
 #include <optional>
 #include <system_error>
 
@@ -75,13 +77,26 @@ Result<void> RemovePath(const std::string& path) {
   return {};
 }
 
+// The id of statvfs would not do: machines that were cloned from one image have the same.
+uint64_t FileSystemAt(const std::string& path) {
+  static const std::string kBootId = [] {
+    std::string id;
+    std::ifstream("/proc/sys/kernel/random/boot_id") >> id;
+    return id;
+  }();
+  struct stat status{};
+  if (kBootId.empty() || stat(path.c_str(), &status) != 0) return 0;
+  return std::hash<std::string>()(kBootId + std::to_string(status.st_dev));
+}
+
 Result<Space> SpaceAt(const std::string& path) {
   struct statvfs status{};
   if (statvfs(path.c_str(), &status) != 0) return SystemFailure(errno, "measure " + path);
   // One that does not say how large it is says in time when it is full.
   if (status.f_blocks == 0) return Space{kEndless, kEndless};
   // Not what is kept for root alone.
-  return Space{status.f_blocks * status.f_frsize, status.f_bavail * status.f_frsize};
+  return Space{status.f_blocks * status.f_frsize, status.f_bavail * status.f_frsize,
+               FileSystemAt(path)};
 }
 
 Result<void> CheckNoWriteback(DiskGate& gate) {

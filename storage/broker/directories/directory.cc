@@ -100,7 +100,7 @@ void Directory::Watch(std::function<void(const RoomLeft&)> changed) {
 }
 
 void Directory::TellRoom() {
-  const RoomLeft left{space_->total, *free(), min_free_, is_full_};
+  const RoomLeft left{space_->total, *free(), min_free_, is_full_, space_->file_system};
   if (std::exchange(told_, left) != left && changed_) changed_(left);
 }
 

@@ -45,6 +45,8 @@ struct RoomLeft {
   // Producers are refused while less is free; and are they now?
   uint64_t kept = 0;
   bool is_full = false;
+  // As in host::Space.
+  uint64_t file_system = 0;
 
   bool operator==(const RoomLeft&) const = default;
 };
