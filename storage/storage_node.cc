@@ -312,9 +312,14 @@ host::Task<Result<Listening>> StorageNode::Listen() {
 Result<void> StorageNode::ListenForConsole() {
   if (config_.console.listen.empty()) return {};
   const Shard& shard = *shards_.front();
-  auto opened = console::Listener::Open(host_, config_.console,
-                                        {config_.id, config_.version, config_.security,
-                                         shard.security(), shard.guard(), shard.client_methods()});
+  std::string registry_url = config_.features.schemas.listen;
+  const security::Protocol protocol = shard.security().settings.ProtocolOf(registry::kListenerName);
+  if (!registry_url.empty()) registry_url.insert(0, UsesTls(protocol) ? "https://" : "http://");
+  auto image = [&shard]() -> const metadata::Image& { return shard.core().image(); };
+  auto opened =
+      console::Listener::Open(host_, config_.console,
+                              {config_.id, config_.version, config_.security, shard.security(),
+                               shard.guard(), shard.client_methods(), image, registry_url});
   if (!opened) return std::unexpected(opened.error());
   console_ = *std::move(opened);
   return {};
@@ -518,8 +523,10 @@ void StorageNode::OnClusterTime(const host::ClusterTime& time) {
 }
 
 void StorageNode::OnCutOff(bool is_cut_off) {
-  TellAll([is_cut_off](Shard& shard) {
-    if (shard.partitions()) shard.replicas().partitions().SetCutOff(is_cut_off);
+  std::optional<Instant> since;
+  if (is_cut_off) since = host_.clock.Now() - session_->lease();
+  TellAll([since](Shard& shard) {
+    if (shard.partitions()) shard.replicas().partitions().SetCutOff(since);
   });
 }
 

@@ -22,6 +22,12 @@ inline constexpr std::string_view kHttpListener = "http";
 
 enum class Protocol : uint8_t { kPlaintext, kSsl, kSaslPlaintext, kSaslSsl };
 
+// As in Kafka's security.protocol.
+constexpr std::string_view NameOf(Protocol protocol) {
+  constexpr std::string_view kNames[] = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
+  return kNames[static_cast<uint8_t>(protocol)];
+}
+
 constexpr bool UsesTls(Protocol protocol) {
   return protocol == Protocol::kSsl || protocol == Protocol::kSaslSsl;
 }

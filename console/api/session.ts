@@ -20,6 +20,10 @@ export interface Session {
   authorization: "off" | "log" | "enforce";
   // Empty: the audit log is not written to a topic.
   audit_topic: string;
+  kafka_listeners: { name: string; bootstrap_servers: string; security_protocol: string }[];
+  sasl_mechanisms: string[];
+  // Empty: this node serves no schema registry.
+  schema_registry_url: string;
   node_id: number;
   version: string;
 }

@@ -4,11 +4,32 @@
 #include <glog/logging.h>
 
 #include <functional>
+#include <map>
+#include <string>
 #include <string_view>
 #include <utility>
 
 namespace weir::console {
 namespace {
+
+// Any Kafka client that has logged in gets these addresses too.
+std::map<std::string, std::string> BootstrapServersIn(const metadata::Image& image) {
+  constexpr int kNodesMax = 3;
+  std::map<std::string, std::string> servers;
+  int nodes = 0;
+  for (const auto& [id, node] : image.nodes) {
+    if (node.duty == metadata::NodeDuty::kDecommissioning) continue;
+    for (const auto& [name, host, port] : node.listeners) {
+      if (name == security::kClientListener || name == security::kInternalListener) continue;
+      const bool needs_brackets = host.contains(':') && !host.starts_with('[');
+      std::string& list = servers[name];
+      if (!list.empty()) list += ',';
+      list += (needs_brackets ? "[" + host + "]" : host) + ":" + std::to_string(port);
+    }
+    if (++nodes == kNodesMax) break;
+  }
+  return servers;
+}
 
 access::ConsoleLoginConfig LoginConfigOf(const Config& config, const Listener::Node& node) {
   return {.node_id = node.id,
@@ -18,7 +39,9 @@ access::ConsoleLoginConfig LoginConfigOf(const Config& config, const Listener::N
           .url = config.url,
           .oidc_client_id = config.oidc_client_id,
           .oidc_client_secret = config.oidc_client_secret,
-          .identity_providers = node.security_config.identity_providers};
+          .identity_providers = node.security_config.identity_providers,
+          .bootstrap_servers = [image = node.image] { return BootstrapServersIn(image()); },
+          .schema_registry_url = node.schema_registry_url};
 }
 
 std::string UrlOf(const Config& config, const host::Endpoint& bound, bool uses_tls) {

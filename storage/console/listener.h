@@ -3,6 +3,7 @@
 // node's admin methods. On the strand of the node's first shard.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -15,6 +16,7 @@
 #include "common/gateway/gateway.h"
 #include "common/host/host.h"
 #include "common/http/server.h"
+#include "common/metadata/image.h"
 #include "storage/console/config.h"
 #include "storage/console/router.h"
 
@@ -30,6 +32,9 @@ class Listener {
     access::Guard& guard;
     // Those of the client port, not yet protected by the guard.
     const host::Methods& methods;
+    std::function<const metadata::Image&()> image;
+    // As in ConsoleLoginConfig.
+    std::string schema_registry_url;
   };
 
   // `config`, and what `node` refers to, outlive the listener.

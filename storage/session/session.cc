@@ -585,6 +585,8 @@ const Image& Session::image() const { return state_->image_; }
 
 NodeEpoch Session::epoch() const { return state_->epoch_; }
 
+Duration Session::lease() const { return state_->lease_; }
+
 Endpoint Session::active_controller() const {
   return state_->registered_ ? state_->endpoint_ : Endpoint();
 }

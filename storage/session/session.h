@@ -86,6 +86,7 @@ class Session {
   const metadata::Image& image() const;
   // kNoNodeEpoch until registered.
   NodeEpoch epoch() const;
+  Duration lease() const;
   // Where the controller of the open session answers; empty while there is none.
   host::Endpoint active_controller() const;
   std::vector<host::Endpoint> controllers() const;

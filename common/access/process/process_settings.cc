@@ -29,10 +29,11 @@ using security::Protocol;
 template <class T>
 using Choices = std::initializer_list<std::pair<std::string_view, T>>;
 
-constexpr Choices<Protocol> kProtocols = {{"PLAINTEXT", Protocol::kPlaintext},
-                                          {"SSL", Protocol::kSsl},
-                                          {"SASL_PLAINTEXT", Protocol::kSaslPlaintext},
-                                          {"SASL_SSL", Protocol::kSaslSsl}};
+constexpr Choices<Protocol> kProtocols = {
+    {NameOf(Protocol::kPlaintext), Protocol::kPlaintext},
+    {NameOf(Protocol::kSsl), Protocol::kSsl},
+    {NameOf(Protocol::kSaslPlaintext), Protocol::kSaslPlaintext},
+    {NameOf(Protocol::kSaslSsl), Protocol::kSaslSsl}};
 constexpr int64_t kSecondsMax = int64_t{10} * 365 * 24 * 3600;
 
 bool AreEqualIgnoringCase(std::string_view a, std::string_view b) {

@@ -339,7 +339,16 @@ http::Response ConsoleLogin::Describe(const security::Identity* identity, bool h
                          {"login_methods", methods},
                          {"console_url", config_.url ? config_.url->ToString() : ""}};
   if (identity != nullptr) {
+    nlohmann::json listeners = nlohmann::json::array();
+    for (const auto& [name, servers] : config_.bootstrap_servers()) {
+      listeners.push_back({{"name", name},
+                           {"bootstrap_servers", servers},
+                           {"security_protocol", NameOf(security_.settings.ProtocolOf(name))}});
+    }
     json.update({{"groups", identity->groups},
+                 {"kafka_listeners", listeners},
+                 {"sasl_mechanisms", security_.settings.authentication.mechanisms},
+                 {"schema_registry_url", config_.schema_registry_url},
                  {"read_only", config_.is_read_only},
                  {"authorization", ModeName(security_.settings.authorization.mode)},
                  {"audit_topic", config_.audit_topic},

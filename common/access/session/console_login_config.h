@@ -2,6 +2,8 @@
 // What the console's logins need to know of their node.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +30,12 @@ struct ConsoleLoginConfig {
   std::string oidc_client_secret;
   // May be null without a client id. It outlives the logins.
   IdentityProviders* identity_providers = nullptr;
+  // Returns bootstrap.servers for each Kafka listener, by its name.
+  std::function<std::map<std::string, std::string>()> bootstrap_servers = [] {
+    return std::map<std::string, std::string>();
+  };
+  // Empty: the node serves no schema registry. Its host may be empty, or stand for all addresses.
+  std::string schema_registry_url = {};
 };
 
 }  // namespace weir::access

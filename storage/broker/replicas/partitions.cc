@@ -293,7 +293,7 @@ void Partitions::Apply(partition::Partition& here, const Directory& home,
   if (awaits_all_followers_ && state.follower_wait > Duration()) {
     state.follower_wait = std::chrono::hours(1);
   }
-  state.may_be_replaced = is_cut_off_ && !record.eligible_leaders.empty();
+  state.may_be_replaced = cut_off_since_ && !record.eligible_leaders.empty();
   if (IsPaused(id)) state.assignment.leader = kNoNode;
   if (const metadata::RemoteLog* remote = kept_.image().remote_logs.Find(id)) {
     const auto& known = here.state().remote_log;
@@ -512,8 +512,8 @@ void Partitions::AwaitAllFollowers() {
   ReconcileSome();
 }
 
-void Partitions::SetCutOff(bool is_cut_off) {
-  is_cut_off_ = is_cut_off;
+void Partitions::SetCutOff(std::optional<Instant> since) {
+  cut_off_since_ = since;
   for (const auto& [id, held] : kept_.here()) {
     if (held.partition->state().assignment.IsUnderMinIsr()) touched_.insert(id);
   }

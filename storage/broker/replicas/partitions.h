@@ -118,8 +118,9 @@ class Partitions {
   std::map<PartitionId, replica::SuspectedLoss> SuspectedLosses() const;
   // From now on, acks=1 also waits for an in-sync follower that is far behind the others.
   void AwaitAllFollowers();
-  // As in SessionEvents::OnCutOff.
-  void SetCutOff(bool is_cut_off);
+  // As in SessionEvents::OnCutOff: when the node lost its session, or nothing.
+  void SetCutOff(std::optional<Instant> since);
+  std::optional<Instant> cut_off_since() const { return cut_off_since_; }
   // Calls `done`, perhaps at once, when no change of leader waits for followers to catch up.
   void AwaitHandovers(Callback<void()> done);
   // Closes every log. `done` hears whether all that lie in directories that work were closed well.
@@ -179,7 +180,7 @@ class Partitions {
   std::map<PartitionId, std::vector<metadata::Partition>> delayed_;
   bool published_ = false;
   bool awaits_all_followers_ = false;
-  bool is_cut_off_ = false;
+  std::optional<Instant> cut_off_since_;
   // The partition whose log was looked after last.
   std::optional<PartitionId> looked_after_;
   host::Strand::TimerId upkeep_timer_ = 0;
