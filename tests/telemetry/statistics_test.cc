@@ -11,8 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/api/caveats.h"
 #include "common/edge/methods.h"
 #include "common/records/batch_builder.h"
+#include "proto/admin/admin.pb.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/statistics.pb.h"
 #include "proto/log/log.pb.h"
@@ -194,6 +196,7 @@ TEST_F(Statistics, NamesANodeThatIsFrozenDownOrRestarted) {
   const auto history = History("").value();
   EXPECT_THAT(history.unavailable_nodes(), IsEmpty());
   EXPECT_THAT(history.points(1).missing_nodes(), ElementsAre(3));
+  EXPECT_TRUE(api::HasCaveat(history.points(1), "in_bytes_per_second", api::kPartial));
   EXPECT_THAT(history.points().rbegin()->missing_nodes(), IsEmpty());
   for (const v1::HistoryPoint& point : history.points()) EXPECT_GE(point.in_bytes_per_second(), 0);
 }
@@ -290,6 +293,37 @@ TEST_F(Statistics, ShowsOnlyWhatTheCallerMayDescribe) {
     EXPECT_EQ(CodeOf(Topics(topic, "alice")), ErrorCode::kTopicAuthorizationFailed);
     EXPECT_EQ(CodeOf(Groups(topic, "alice")), ErrorCode::kTopicAuthorizationFailed);
   }
+}
+
+// The same response with and without a match, so that a search reveals no hidden name.
+TEST_F(Statistics, SaysThatAclsMayHideItemsWhateverIsSought) {
+  AddAlice();
+  const auto hidden = Topics("search: 'payroll'", "alice").value();
+  EXPECT_TRUE(api::HasCaveat(hidden, "total_size", api::kPartial));
+  EXPECT_TRUE(api::HasCaveat(hidden.totals(), "cross_rack", api::kPartial));
+  EXPECT_EQ(hidden.DebugString(), Topics("search: 'nothing'", "alice")->DebugString());
+  EXPECT_THAT(Topics("topic: 'orders'", "alice")->caveats(), IsEmpty());
+  EXPECT_TRUE(api::HasCaveat(Groups("", "alice").value(), "total_size", api::kPartial));
+
+  // With this filter the controller reads several pages, and with this mask it drops fields.
+  const auto request = FromText<v1::ListPartitionsRequest>(
+      "parent: 'topics/-' filter: 'leader = 9' page_size: 1 read_mask { paths: 'partitions' }");
+  const std::string method = "/weir.admin.v1.Partitions/ListPartitions";
+  EXPECT_EQ(Call<v1::ListPartitionsResponse>(method, request, "alice")->caveats_size(), 1);
+  EXPECT_THAT(Call<v1::ListPartitionsResponse>(method, request)->caveats(), IsEmpty());
+  EXPECT_THAT(Topics("")->totals().caveats(), IsEmpty());
+}
+
+TEST_F(Statistics, MarksTheStateOfTopicsAsStaleWithoutAController) {
+  for (const char* name : {"controller-1", "controller-2"}) cluster_.Kill(name);
+  Wait(seconds(30));
+  const v1::TopicStatistics topic = Topics("topic: 'orders'")->topics(0);
+  ASSERT_TRUE(api::HasCaveat(topic, "offline_partition_count", api::kStale));
+  EXPECT_NEAR(static_cast<double>(topic.caveats(0).age_ms()), 30'000, 3'000);
+  EXPECT_FALSE(api::HasCaveat(topic, "size_bytes", api::kStale));
+  cluster_.Restart("controller-1");
+  Wait(seconds(15));
+  EXPECT_THAT(Topics("topic: 'orders'")->topics(0).caveats(), IsEmpty());
 }
 
 TEST_F(Statistics, RejectsBadRequests) {

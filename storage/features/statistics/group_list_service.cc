@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/access/grpc/rules/requirement.h"
+#include "common/api/caveats.h"
 #include "common/metadata/internal_topics.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/statistics.pb.h"
@@ -133,6 +134,7 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
   }
   const auto all = co_await all_groups_.Get();
 
+  ListGroupStatisticsResponse response;
   std::vector<const GroupRow*> rows;
   {
     access::ListingFilter filter(*core_.access, caller, admin::v1::Statistics::kListGroupStatistics,
@@ -141,12 +143,17 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
       if (names_topic && !readers.ids.contains(row.id)) continue;
       if (Matches(row, request) && filter.Shows(row.id)) rows.push_back(&row);
     }
+    if (const auto why = filter.WhyPartial()) {
+      api::AddCaveat(response, "total_size", api::kPartial, *why);
+    }
   }
   std::set<int32_t> unavailable = all->unavailable_partitions;
   unavailable.merge(readers.unavailable_partitions);
-  ListGroupStatisticsResponse response;
   response.set_total_size(static_cast<int32_t>(rows.size()));
   response.set_unavailable_coordinator_count(static_cast<int32_t>(unavailable.size()));
+  if (!unavailable.empty()) {
+    api::AddCaveat(response, "total_size", api::kPartial, "A group coordinator did not respond.");
+  }
   const TopicFilter shows = [&](const std::string& topic) {
     return (!names_topic || topic == request.topic()) &&
            access::MayDescribe(*core_.access, caller, security::Resource::Topic(topic));

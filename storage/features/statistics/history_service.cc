@@ -29,8 +29,9 @@ Totals TotalsOf(const storage::ShardCore& shard) {
   for (const auto& directory : *shard.directories) {
     if (!directory->is_owner() || !directory->works()) continue;
     const broker::RoomLeft& space = directory->room();
-    totals.disk_used_bytes += static_cast<int64_t>(space.total - std::min(space.total, space.free));
-    totals.disk_free_bytes += static_cast<int64_t>(space.free);
+    totals.disks.push_back({space.file_system,
+                            static_cast<int64_t>(space.total - std::min(space.total, space.free)),
+                            static_cast<int64_t>(space.free)});
   }
   return totals;
 }

@@ -59,6 +59,10 @@ host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> TopicListService::Lis
   if (names_topic && !response.topics().empty()) {
     AddPartitionLoads(image, survey->loads, *response.mutable_topics(0));
   }
+  if (const auto why = filter.WhyPartial(); why && !names_topic) MarkTotalsPartial(response, *why);
+  if (const auto since = core_.partitions->cut_off_since()) {
+    MarkStatesStale(response, core_.host.clock.Now() - *since);
+  }
   for (const NodeId node : survey->unavailable_nodes) response.add_unavailable_nodes(node.value());
   co_return response;
 }

@@ -37,7 +37,7 @@ Totals WithLatencies(int count, Duration latency) {
 
 TEST(TrafficHistory, TurnsCountersIntoRatesOverTheTimeThatReallyPassed) {
   TrafficHistory history{Instant()};
-  RecordAt(history, 5'000, {.in_bytes = 500, .in_records = 10, .disk_used_bytes = 7});
+  RecordAt(history, 5'000, {.in_bytes = 500, .in_records = 10, .disks = {{.used_bytes = 7}}});
   RecordAt(history, 25'000, {.in_bytes = 1500, .out_bytes = 40, .in_records = 10});
   const auto points = MergeHistories({{NodeId(1), history.SamplesAfter({})}}, kEndOfTime);
   ASSERT_EQ(points.size(), 2);
@@ -48,6 +48,26 @@ TEST(TrafficHistory, TurnsCountersIntoRatesOverTheTimeThatReallyPassed) {
   EXPECT_EQ(points[1].time_ms(), 25'000);
   EXPECT_EQ(points[1].in_bytes_per_second(), 50);
   EXPECT_EQ(points[1].out_bytes_per_second(), 2);
+}
+
+TEST(TrafficHistory, CountsEachFileSystemOnce) {
+  const auto samples_of = [](const std::vector<DiskSpace>& disks) {
+    TrafficHistory history{Instant()};
+    RecordAt(history, 5'000, {.disks = disks});
+    return history.SamplesAfter({});
+  };
+  const DiskSpace shared{.file_system = 1, .used_bytes = 1, .free_bytes = 2};
+  const DiskSpace unidentified{.used_bytes = 100, .free_bytes = 200};
+  auto of_older_version = samples_of({{2, 1000, 2000}, {2, 1000, 2000}});
+  of_older_version.mutable_samples(0)->clear_file_systems();
+  const auto points = MergeHistories({{NodeId(1), samples_of({shared, shared, {3, 10, 20}})},
+                                      {NodeId(2), samples_of({unidentified, shared})},
+                                      {NodeId(3), samples_of({unidentified})},
+                                      {NodeId(4), of_older_version}},
+                                     kEndOfTime);
+  ASSERT_EQ(points.size(), 1);
+  EXPECT_EQ(points[0].disk_used_bytes(), 1211);
+  EXPECT_EQ(points[0].disk_free_bytes(), 2422);
 }
 
 TEST(TrafficHistory, KeepsOneHour) {

@@ -109,6 +109,34 @@ TEST_F(TopicTable, CountsTheLargestReplicaOfEachPartitionAsItsSize) {
   EXPECT_EQ(topic.partitions(1).size_bytes(), -1);
 }
 
+TEST_F(TopicTable, MarksTheFiguresThatLackANode) {
+  const auto kinds_of = [](const auto& figures) {
+    std::string text;
+    for (const char* field : {"size_bytes", "replicated_size_bytes", "in_bytes_per_second"}) {
+      const auto found = std::ranges::find(figures.caveats(), field, &admin::v1::Caveat::field);
+      text += (found == figures.caveats().end() ? "exact" : found->kind()) + " ";
+    }
+    return text;
+  };
+  EXPECT_EQ(kinds_of(List("").totals()), "unknown unknown unknown ");
+
+  Report("Orders", 1, 70);
+  Report("audit", 0, 9);
+  for (auto& report : reports_) report.set_node_id(2);
+  SetPartition("Orders", 1, {NodeId(2)});
+  auto page = List("");
+  EXPECT_EQ(kinds_of(page.topics(0)), "partial partial partial ");
+  EXPECT_EQ(kinds_of(page.topics(1)), "exact partial unknown ");
+  EXPECT_EQ(kinds_of(page.topics(2)), "unknown unknown unknown ");
+  EXPECT_EQ(kinds_of(page.totals()), "partial partial partial ");
+  AddPartitionLoads(image_, PartitionLoads(reports_), *page.mutable_topics(0));
+  EXPECT_EQ(kinds_of(page.topics(0).partitions(0)), "unknown exact unknown ");
+  EXPECT_THAT(page.topics(0).partitions(1).caveats(), IsEmpty());
+
+  reports_.emplace_back().set_node_id(1);
+  EXPECT_THAT(List("").totals().caveats(), IsEmpty());
+}
+
 TEST_F(TopicTable, GivesTheSizeInTheBucketBesideThatOnDisk) {
   Report("audit", 0, 9);
   image_.remote_logs.Set({TopicCalled("reorders").id, PartitionIndex(0)},

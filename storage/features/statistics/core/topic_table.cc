@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <string>
 #include <utility>
 
+#include "common/api/caveats.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/mirror.h"
 
@@ -20,6 +22,34 @@ constexpr std::array<std::string_view, 7> kTopicOrders = {"name",
                                                           "out_bytes_per_second",
                                                           "cross_rack"};
 
+constexpr std::string_view kNotReported =
+    "Sizes and rates lack the replicas that are offline, or whose nodes did not respond.";
+
+// A partition that is missing from its leader's report is newer than that, and empty.
+Unreported UnreportedOf(const PartitionLoads& loads, const PartitionId& id,
+                        const metadata::Partition& partition) {
+  const bool lacks_leader = !loads.HasReportOf(partition.leader);
+  const auto is_silent = [&](const auto& replica) { return !loads.HasReportOf(replica.node); };
+  return {
+      .sizes = lacks_leader && loads.Find(id) == nullptr ? 1 : 0,
+      .replica_sizes = lacks_leader || std::ranges::any_of(partition.replicas, is_silent) ? 1 : 0,
+      .rates = lacks_leader ? 1 : 0};
+}
+
+// Marks a field that is a sum over `all` partitions.
+template <class Message>
+void MarkUnreported(Message& message, std::string_view field, int32_t unreported, int32_t all) {
+  if (unreported == 0) return;
+  api::AddCaveat(message, field, unreported == all ? api::kUnknown : api::kPartial, kNotReported);
+}
+
+template <class Message>
+void MarkLoad(Message& message, const Unreported& unreported, int32_t all) {
+  MarkUnreported(message, "size_bytes", unreported.sizes, all);
+  MarkUnreported(message, "in_bytes_per_second", unreported.rates, all);
+  MarkUnreported(message, "out_bytes_per_second", unreported.rates, all);
+}
+
 TopicRow RowOf(const metadata::Image& image, const PartitionLoads& loads,
                const metadata::Topic& topic) {
   TopicRow row{.name = topic.name, .cross_rack = loads.CrossRackRatesOf(topic.id)};
@@ -31,6 +61,7 @@ TopicRow RowOf(const metadata::Image& image, const PartitionLoads& loads,
     row.under_replicated_count += each.is_under_replicated() ? 1 : 0;
     row.offline_count += each.leader == kNoNode ? 1 : 0;
     if (const Load* load = loads.Find(id)) row.load += *load;
+    row.unreported += UnreportedOf(loads, id, each);
     if (const metadata::RemoteLog* remote = image.remote_logs.Find(id)) {
       row.remote_size_bytes += remote->bytes;
       row.is_tiered = row.is_tiered || remote->is_active;
@@ -46,6 +77,7 @@ TopicRow SumOf(const std::vector<TopicRow>& rows) {
     sum.under_replicated_count += row.under_replicated_count;
     sum.offline_count += row.offline_count;
     sum.load += row.load;
+    sum.unreported += row.unreported;
     sum.cross_rack += row.cross_rack;
     sum.remote_size_bytes += row.remote_size_bytes;
     sum.is_tiered = sum.is_tiered || row.is_tiered;
@@ -73,6 +105,13 @@ void PutTopic(const TopicRow& row, admin::v1::TopicStatistics* out) {
   cross_rack.set_produce_bytes_per_second(row.cross_rack.produce);
   cross_rack.set_fetch_bytes_per_second(row.cross_rack.fetch);
   cross_rack.set_unknown_bytes_per_second(row.cross_rack.unknown);
+  MarkLoad(*out, row.unreported, row.partition_count);
+  MarkUnreported(*out, "cross_rack", row.unreported.rates, row.partition_count);
+  if (row.unreported.replica_sizes > 0) {
+    const bool has_none = row.unreported.sizes == row.partition_count;
+    api::AddCaveat(*out, "replicated_size_bytes", has_none ? api::kUnknown : api::kPartial,
+                   kNotReported);
+  }
 }
 
 std::vector<TopicRow> SortTopics(std::vector<TopicRow> rows, const Paging& paging) {
@@ -113,9 +152,17 @@ CrossRackRates& CrossRackRates::operator+=(const CrossRackRates& other) {
   return *this;
 }
 
+Unreported& Unreported::operator+=(const Unreported& other) {
+  sizes += other.sizes;
+  replica_sizes += other.replica_sizes;
+  rates += other.rates;
+  return *this;
+}
+
 PartitionLoads::PartitionLoads(const std::vector<node::v1::GetLoadResponse>& reports) {
   std::vector<Entry> replicas;
   for (const node::v1::GetLoadResponse& report : reports) {
+    nodes_.insert(NodeId(report.node_id()));
     for (const node::v1::ReplicaLoad& replica : report.replicas()) {
       const auto topic = TopicId::FromBytes(replica.topic_id());
       if (!topic) continue;
@@ -188,7 +235,7 @@ void AddPartitionLoads(const metadata::Image& image, const PartitionLoads& loads
                        admin::v1::TopicStatistics& topic) {
   const TopicId* topic_id = image.topic_ids.Find(topic.topic());
   if (topic_id == nullptr) return;
-  image.ForEachPartition(*topic_id, [&](const PartitionId& id, const metadata::Partition&) {
+  image.ForEachPartition(*topic_id, [&](const PartitionId& id, const metadata::Partition& each) {
     const Load* reported = loads.Find(id);
     const Load load = reported != nullptr ? *reported : Load{.size_bytes = -1};
     admin::v1::TopicStatistics::Partition* out = topic.add_partitions();
@@ -199,7 +246,25 @@ void AddPartitionLoads(const metadata::Image& image, const PartitionLoads& loads
     }
     out->set_in_bytes_per_second(load.in_bytes_per_second);
     out->set_out_bytes_per_second(load.out_bytes_per_second);
+    MarkLoad(*out, UnreportedOf(loads, id, each), 1);
   });
+}
+
+void MarkTotalsPartial(admin::v1::ListTopicStatisticsResponse& response, std::string_view reason) {
+  api::AddCaveat(response, "", api::kPartial, reason);
+  api::AddCaveat(*response.mutable_totals(), "", api::kPartial, reason);
+}
+
+void MarkStatesStale(admin::v1::ListTopicStatisticsResponse& response, Duration age) {
+  const int64_t age_ms = std::chrono::duration_cast<std::chrono::milliseconds>(age).count();
+  const auto mark = [age_ms](admin::v1::TopicStatistics& topic) {
+    for (const char* field : {"offline_partition_count", "under_replicated_partition_count"}) {
+      api::MarkStale(topic, field, age_ms,
+                     "This node has no controller, so it does not learn of failed replicas.");
+    }
+  };
+  mark(*response.mutable_totals());
+  std::ranges::for_each(*response.mutable_topics(), mark);
 }
 
 }  // namespace weir::statistics

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -44,6 +45,7 @@ class PartitionLoads {
   // Null if no replica was reported.
   const Load* Find(const PartitionId& id) const;
   CrossRackRates CrossRackRatesOf(const TopicId& topic) const;
+  bool HasReportOf(NodeId node) const { return nodes_.contains(node); }
   size_t size() const { return entries_.size(); }
 
  private:
@@ -54,6 +56,16 @@ class PartitionLoads {
   // Invariant: sorted by id, one for each.
   std::vector<Entry> entries_;
   std::map<TopicId, CrossRackRates> cross_rack_;
+  std::set<NodeId> nodes_;
+};
+
+// How many partitions lack each figure, because nodes have not reported it.
+struct Unreported {
+  int32_t sizes = 0;
+  int32_t replica_sizes = 0;
+  int32_t rates = 0;
+
+  Unreported& operator+=(const Unreported& other);
 };
 
 struct TopicRow {
@@ -69,6 +81,7 @@ struct TopicRow {
   // Points into the image too. Empty unless the topic is read-only.
   std::string_view mirror = {};
   CrossRackRates cross_rack = {};
+  Unreported unreported = {};
 };
 
 Answer<Paging> ParseTopicPaging(const admin::v1::ListTopicStatisticsRequest& request);
@@ -82,5 +95,10 @@ admin::v1::ListTopicStatisticsResponse TopicPage(std::vector<TopicRow> rows, con
 
 void AddPartitionLoads(const metadata::Image& image, const PartitionLoads& loads,
                        admin::v1::TopicStatistics& topic);
+
+// For a caller from whom topics may be hidden.
+void MarkTotalsPartial(admin::v1::ListTopicStatisticsResponse& response, std::string_view reason);
+// For a node whose metadata was last current so long ago.
+void MarkStatesStale(admin::v1::ListTopicStatisticsResponse& response, Duration age);
 
 }  // namespace weir::statistics

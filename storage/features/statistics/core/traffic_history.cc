@@ -3,7 +3,10 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <utility>
+
+#include "common/api/caveats.h"
 
 namespace weir::statistics {
 namespace {
@@ -20,6 +23,41 @@ int64_t NearestSampleTime(WallTime now) {
   return (now.ms + kIntervalMs / 2) / kIntervalMs * kIntervalMs;
 }
 
+// Counts each file system once.
+class DiskSum {
+ public:
+  // False if it was counted before.
+  bool Add(const DiskSpace& disk) {
+    if (disk.file_system != 0 && !counted_.insert(disk.file_system).second) return false;
+    used_bytes_ += disk.used_bytes;
+    free_bytes_ += disk.free_bytes;
+    return true;
+  }
+
+  template <class Message>
+  void PutInto(Message& message) const {
+    message.set_disk_used_bytes(used_bytes_);
+    message.set_disk_free_bytes(free_bytes_);
+  }
+
+ private:
+  std::set<uint64_t> counted_;
+  int64_t used_bytes_ = 0;
+  int64_t free_bytes_ = 0;
+};
+
+void PutDisks(const std::vector<DiskSpace>& disks, TrafficSample& sample) {
+  DiskSum sum;
+  for (const DiskSpace& disk : disks) {
+    if (!sum.Add(disk)) continue;
+    node::v1::FileSystemSample& out = *sample.add_file_systems();
+    out.set_id(disk.file_system);
+    out.set_used_bytes(disk.used_bytes);
+    out.set_free_bytes(disk.free_bytes);
+  }
+  sum.PutInto(sample);
+}
+
 TrafficSample Difference(const Totals& before, const Totals& after) {
   TrafficSample sample;
   sample.set_in_bytes(after.in_bytes - before.in_bytes);
@@ -29,8 +67,7 @@ TrafficSample Difference(const Totals& before, const Totals& after) {
   for (size_t i = 0; i < after.produce.counts.size(); ++i) {
     sample.add_produce_counts(after.produce.counts[i] - before.produce.counts[i]);
   }
-  sample.set_disk_used_bytes(after.disk_used_bytes);
-  sample.set_disk_free_bytes(after.disk_free_bytes);
+  PutDisks(after.disks, sample);
   return sample;
 }
 
@@ -45,8 +82,12 @@ class SampleSum {
     sum_.set_out_bytes_per_second(sum_.out_bytes_per_second() + rate(sample.out_bytes()));
     sum_.set_in_records_per_second(sum_.in_records_per_second() + rate(sample.in_records()));
     sum_.set_out_records_per_second(sum_.out_records_per_second() + rate(sample.out_records()));
-    sum_.set_disk_used_bytes(sum_.disk_used_bytes() + sample.disk_used_bytes());
-    sum_.set_disk_free_bytes(sum_.disk_free_bytes() + sample.disk_free_bytes());
+    for (const node::v1::FileSystemSample& each : sample.file_systems()) {
+      disks_.Add({each.id(), each.used_bytes(), each.free_bytes()});
+    }
+    if (sample.file_systems().empty()) {
+      disks_.Add({.used_bytes = sample.disk_used_bytes(), .free_bytes = sample.disk_free_bytes()});
+    }
     // Another version may have other buckets.
     if (sample.produce_counts_size() == std::ssize(produce_.counts)) {
       std::ranges::transform(produce_.counts, sample.produce_counts(), produce_.counts.begin(),
@@ -60,12 +101,14 @@ class SampleSum {
   admin::v1::HistoryPoint PointAt(int64_t time_ms) const {
     admin::v1::HistoryPoint point = sum_;
     point.set_time_ms(time_ms);
+    disks_.PutInto(point);
     point.set_produce_p99_ms(QuantileMs(produce_.counts, 0.99).value_or(-1));
     return point;
   }
 
  private:
   admin::v1::HistoryPoint sum_;
+  DiskSum disks_;
   Histogram produce_;
   std::vector<NodeId> nodes_;
 };
@@ -78,8 +121,7 @@ Totals& Totals::operator+=(const Totals& other) {
   in_records += other.in_records;
   out_records += other.out_records;
   produce += other.produce;
-  disk_used_bytes += other.disk_used_bytes;
-  disk_free_bytes += other.disk_free_bytes;
+  disks.insert(disks.end(), other.disks.begin(), other.disks.end());
   return *this;
 }
 
@@ -137,7 +179,9 @@ std::vector<admin::v1::HistoryPoint> MergeHistories(
   for (const auto& [time_ms, sum] : sums) {
     points.push_back(sum.PointAt(time_ms));
     for (const auto& [node, history] : histories) {
-      if (!sum.Includes(node)) points.back().add_missing_nodes(node.value());
+      if (sum.Includes(node)) continue;
+      points.back().add_missing_nodes(node.value());
+      api::AddCaveat(points.back(), "", api::kPartial, "Some nodes have no sample of this time.");
     }
   }
   return points;

@@ -22,6 +22,14 @@ namespace weir::statistics {
 inline constexpr std::chrono::milliseconds kSampleInterval = std::chrono::seconds(5);
 inline constexpr std::chrono::milliseconds kHistoryLength = std::chrono::hours(1);
 
+// The file system of one data directory.
+struct DiskSpace {
+  // As in host::Space.
+  uint64_t file_system = 0;
+  int64_t used_bytes = 0;
+  int64_t free_bytes = 0;
+};
+
 // Counters since the process started, and the disk space now.
 struct Totals {
   int64_t in_bytes = 0;
@@ -29,8 +37,7 @@ struct Totals {
   int64_t in_records = 0;
   int64_t out_records = 0;
   telemetry::Histogram produce = {};
-  int64_t disk_used_bytes = 0;
-  int64_t disk_free_bytes = 0;
+  std::vector<DiskSpace> disks = {};
 
   Totals& operator+=(const Totals& other);
 };
