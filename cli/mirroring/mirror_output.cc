@@ -238,19 +238,20 @@ void PrintMirrorCheck(const Common& common, const admin::CheckMirrorResponse& re
     is_blocked |= each.is_blocking();
   }
   const int64_t rate = response.sample_bytes_per_second();
-  Json sheet = {{"status", is_blocked ? "FAILED" : "OK"},
-                {"source_cluster_id", response.source_cluster_id()},
-                {"brokers", response.broker_count()},
-                {"topics", response.topic_count()},
-                {"partitions", response.partition_count()},
-                {"offsets", response.offset_count()},
-                {"groups", response.group_count()},
-                {"acls", response.acl_count()},
-                {"size", SizeFor(common, response.bytes())},
-                {"space_needed", SizeFor(common, response.needed_bytes())},
-                {"space_free", SizeFor(common, response.free_bytes())},
-                {"read_per_second", rate == 0 ? Json() : SizeFor(common, rate)},
-                {"expected_seconds", response.expected_seconds()}};
+  Json sheet = {
+      {"status", is_blocked ? "FAILED" : "OK"},
+      {"source_cluster_id", response.source_cluster_id()},
+      {"brokers", response.broker_count()},
+      {"topics", response.topic_count()},
+      {"partitions", response.partition_count()},
+      {"offsets", FigureOf(response, "offset_count", response.offset_count())},
+      {"groups", FigureOf(response, "group_count", response.group_count())},
+      {"acls", FigureOf(response, "acl_count", response.acl_count())},
+      {"size", SizeFor(common, response.bytes())},
+      {"space_needed", SizeFor(common, response.needed_bytes())},
+      {"space_free", FigureOf(response, "free_bytes", SizeFor(common, response.free_bytes()))},
+      {"read_per_second", rate == 0 ? Json() : SizeFor(common, rate)},
+      {"expected_seconds", FigureOf(response, "expected_seconds", response.expected_seconds())}};
   if (common.for_programs()) return PrintReport(common, sheet, {{"findings", findings}});
   PrintReport(common, sheet);
   for (const auto& each : response.findings()) {

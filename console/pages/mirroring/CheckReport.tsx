@@ -3,6 +3,8 @@
 import type { CheckMirrorResponse, CheckMirrorResponse_Finding } from "weir-api";
 
 import { NONE, bytes, count, duration, plural } from "../../text/format";
+import type { Integer } from "../../text/format";
+import { Caveats, Figure } from "../../ui/Figure";
 import { Badge, Stat, Stats } from "../../ui/layout";
 import { Notice } from "../../ui/states";
 import { sentence } from "./mirrorParts";
@@ -18,10 +20,13 @@ function FindingRow({ finding }: { finding: CheckMirrorResponse_Finding }): JSX.
   );
 }
 
+function copyTime(seconds: Integer): string {
+  return BigInt(seconds) > 0 ? duration(BigInt(seconds) * 1000n) : NONE;
+}
+
 export function CheckReport({ report }: { report: CheckMirrorResponse }): JSX.Element {
   const { findings } = report;
   const blocking = findings.filter((finding) => finding.is_blocking).length;
-  const seconds = BigInt(report.expected_seconds);
   return (
     <div className="stack">
       <Notice tone={blocking > 0 ? "bad" : "good"}>
@@ -37,20 +42,31 @@ export function CheckReport({ report }: { report: CheckMirrorResponse }): JSX.El
         />
         <Stat
           label="Groups to copy"
-          value={count(report.group_count)}
-          detail={`And ${plural(report.acl_count, "ACL")}`}
+          value={<Figure of={report} field="group_count" />}
+          detail={
+            <>
+              ACLs: <Figure of={report} field="acl_count" />
+            </>
+          }
         />
         <Stat
           label="Space needed"
           value={bytes(report.needed_bytes)}
-          detail={`${bytes(report.free_bytes)} free`}
+          detail={
+            <>
+              Free: <Figure of={report} field="free_bytes" format={bytes} />
+            </>
+          }
         />
         <Stat
           label="First copy"
-          value={seconds > 0 ? duration(seconds * 1000n) : NONE}
-          detail={plural(report.offset_count, "offset")}
+          value={<Figure of={report} field="expected_seconds" format={copyTime} />}
+          detail={
+            <Figure of={report} field="offset_count" format={(all) => plural(all, "offset")} />
+          }
         />
       </Stats>
+      <Caveats of={[report]} />
       {findings.length > 0 && (
         <ul className="mirror-findings" aria-label="Findings">
           {findings.map((finding, index) => (

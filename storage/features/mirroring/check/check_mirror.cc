@@ -33,6 +33,8 @@ using kafka::client::Client;
 
 constexpr Duration kCheckTimeMax = std::chrono::seconds(120);
 constexpr int32_t kNodesPerPage = 1000;
+// Reading the offsets of more groups could use up the time of a check.
+constexpr size_t kReadGroupsMax = 100 * kOffsetsPageGroups;
 
 host::Task<Answer<std::vector<ScramUser>>> ReadScramUsers(Client client) {
   const auto connection = co_await client.Any();
@@ -57,6 +59,7 @@ host::Task<Answer<int64_t>> ReadFreeBytes(const storage::ShardCore* core, host::
   admin::v1::ListNodesRequest request;
   request.set_page_size(kNodesPerPage);
   int64_t bytes = 0;
+  std::set<std::string> file_systems;
   do {
     const auto page = co_await host::Await<Answer<ListNodesResponse>>([&](auto done) {
       core->node->ForwardToController(
@@ -73,6 +76,8 @@ host::Task<Answer<int64_t>> ReadFreeBytes(const storage::ShardCore* core, host::
         if (directory.total_bytes() == 0) {
           co_return Refuse(ErrorCode::kBrokerNotAvailable, "a node has not reported it");
         }
+        const std::string& shared = directory.file_system();
+        if (!shared.empty() && !file_systems.insert(shared).second) continue;
         bytes += std::max<int64_t>(directory.free_bytes() - directory.reserved_bytes(), 0);
       }
     }
@@ -123,18 +128,35 @@ class SourceCheck {
     co_return true;
   }
 
-  // The offsets of some groups show whether they can be read at all.
   host::Task<void> SurveyGroups(SourceCluster source) {
     GroupListing listing = co_await ListSourceGroups(source.client, source.metadata, link_.spec);
-    survey_.group_count = static_cast<int32_t>(listing.groups.size());
+    survey_.unread_group_count = static_cast<int32_t>(listing.groups.size());
     survey_.groups_error = listing.error;
+    survey_.are_all_groups_listed = !listing.error;
     if (listing.error || listing.groups.empty()) co_return;
-    listing.groups.resize(std::min(listing.groups.size(), kOffsetsPageGroups));
-    const auto offsets =
-        co_await ReadSourceOffsets(source.client, listing.groups, /*require_stable=*/false);
-    for (const auto& [group, read] : offsets) {
-      if (read || read.error().code != ErrorCode::kGroupAuthorizationFailed) continue;
-      survey_.groups_error = {read.error().code, group + ": " + read.error().message};
+    listing.groups.resize(std::min(listing.groups.size(), kReadGroupsMax));
+    for (auto first = listing.groups.begin(); first != listing.groups.end();) {
+      const auto last =
+          first + std::min<ptrdiff_t>(listing.groups.end() - first, kOffsetsPageGroups);
+      const auto offsets = co_await ReadSourceOffsets(
+          source.client, std::vector<SourceGroup>(first, last), /*require_stable=*/false);
+      for (const auto& [group, read] : offsets) CountGroup(group, read);
+      // A source that fails for one page would hold up each of the others too.
+      if (std::ranges::none_of(offsets, [](const auto& each) { return each.second.has_value(); }))
+        break;
+      first = last;
+    }
+  }
+
+  void CountGroup(const std::string& group, const Answer<SourceOffsets>& offsets) {
+    if (offsets) {
+      const auto is_copied = [&](const SourceOffset& each) {
+        return survey_.topics.contains(each.topic);
+      };
+      --survey_.unread_group_count;
+      if (std::ranges::any_of(*offsets, is_copied)) ++survey_.group_count;
+    } else if (offsets.error().code == ErrorCode::kGroupAuthorizationFailed) {
+      survey_.groups_error = {offsets.error().code, group + ": " + offsets.error().message};
     }
   }
 

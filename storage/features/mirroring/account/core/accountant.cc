@@ -233,9 +233,9 @@ void Accountant::AddQuotas(const Answer<SourceQuotas>& quotas) const {
                     "its last change is not copied; see weir mirror describe " + mirror.name);
     planned.Set(change.entity, change.values);
   }
-  for (const auto& [entity, values] : planned) {
-    const auto source = quotas->copied.find(entity);
-    if (source == quotas->copied.end() ? values.empty() : source->second == values) continue;
+  for (const auto& [entity, values] : quotas->copied) {
+    const security::QuotaValues* here = planned.Find(entity);
+    if (here == nullptr || std::ranges::includes(*here, values)) continue;
     account.LeftOut("quota", TextOf(entity),
                     "this cluster has values of its own; remove them to follow the source");
   }

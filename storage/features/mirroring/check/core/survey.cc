@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/api/caveats.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/topic_name.h"
@@ -116,6 +117,8 @@ class Assessment {
           "exclude them, or delete the topic here");
     }
     if (topic.offsets_error) {
+      api::AddCaveat(report_, "offset_count", api::kPartial,
+                     "The source did not tell the offsets of some partitions.");
       add(kBlocking,
           "the source does not tell the offsets of these topics (" +
               std::string(NameOf(topic.offsets_error->code)) + ")",
@@ -261,6 +264,7 @@ class Assessment {
     report_.set_needed_bytes(Bounded(static_cast<double>(report_.bytes()) * factor));
     report_.set_free_bytes(survey_.free_bytes.value_or(0));
     if (!survey_.free_bytes) {
+      api::AddCaveat(report_, "free_bytes", api::kUnknown, "The free space could not be read.");
       findings_.Add(
           {kAdvice, "space",
            "this cluster's free space is not known: " + survey_.free_bytes.error().message});
@@ -279,7 +283,12 @@ class Assessment {
                             std::min(ServingNodeCount(), report_.partition_count());
     auto rate = static_cast<double>(survey_.sample_bytes_per_second);
     if (throttle > 0 && (rate == 0 || throttle < rate)) rate = throttle;
-    if (rate == 0) return;
+    if (rate == 0) {
+      if (report_.bytes() == 0) return;
+      api::AddCaveat(report_, "expected_seconds", api::kUnknown,
+                     "There was too little to read to measure the source's speed.");
+      return;
+    }
     report_.set_expected_seconds(Bounded(std::ceil(static_cast<double>(report_.bytes()) / rate)));
   }
 
@@ -303,13 +312,20 @@ class Assessment {
   }
 
   void AssessGroups() {
-    report_.set_group_count(survey_.group_count);
+    report_.set_group_count(survey_.group_count + survey_.unread_group_count);
+    if (survey_.unread_group_count > 0) {
+      api::AddCaveat(report_, "group_count", api::kUpperBound,
+                     "Some groups were not read, and may have no offsets in these topics.");
+    }
+    if (!survey_.are_all_groups_listed) {
+      api::AddCaveat(report_, "group_count", api::kPartial, "Not all brokers listed their groups.");
+    }
     if (survey_.groups_error) {
       findings_.Add({kBlocking, "groups",
                      "the source's groups cannot all be read: " + survey_.groups_error->message,
                      "check its brokers, and that its user has DESCRIBE on the groups"});
-    } else if (survey_.group_count == 0 && !spec_.groups().empty()) {
-      findings_.Add({kAdvice, "groups", "the filters select no group yet",
+    } else if (report_.group_count() == 0 && !spec_.groups().empty()) {
+      findings_.Add({kAdvice, "groups", "the filters select no group yet that reads these topics",
                      "check the names, and that the source's user has DESCRIBE on the groups"});
     }
   }
@@ -318,6 +334,7 @@ class Assessment {
     if (spec_.exclude_acls()) return;
     const Answer<SourceAcls>& acls = survey_.acls;
     if (!acls) {
+      api::AddCaveat(report_, "acl_count", api::kUnknown, "The source's ACLs could not be read.");
       return findings_.Add({kBlocking, "acls",
                             "the source's ACLs cannot be read: " + acls.error().message,
                             "grant its user DESCRIBE on the cluster, or use --no-acls"});

@@ -55,7 +55,10 @@ struct SourceSurvey {
   // The source has the topic of Confluent's schema registry.
   bool has_schemas_topic = false;
   int64_t sample_bytes_per_second = 0;
+  // The selected groups with offsets in those topics, and those whose offsets were not read.
   int32_t group_count = 0;
+  int32_t unread_group_count = 0;
+  bool are_all_groups_listed = true;
   std::optional<Refusal> groups_error = {};
   // It is not read if the mirror would not copy it.
   Answer<SourceAcls> acls = {};

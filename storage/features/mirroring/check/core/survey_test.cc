@@ -57,6 +57,24 @@ TEST_F(Survey, OfAPlainSourceHasSumsAndNoFinding) {
   EXPECT_EQ(Report().expected_seconds(), 67);
 }
 
+TEST_F(Survey, MarksEachFigureThatItCouldNotRead) {
+  const Refusal failure{ErrorCode::kBrokerNotAvailable, "no response"};
+  AddTopic("a").offsets_error = failure;
+  survey_.group_count = 1;
+  survey_.unread_group_count = 2;
+  survey_.acls = std::unexpected(failure);
+  survey_.free_bytes = std::unexpected(failure);
+  const auto report = Report();
+  EXPECT_EQ(report.group_count(), 3);
+  std::map<std::string, std::string> kinds;
+  for (const auto& caveat : report.caveats()) kinds[caveat.field()] = caveat.kind();
+  EXPECT_EQ(kinds, (decltype(kinds){{"acl_count", "unknown"},
+                                    {"expected_seconds", "unknown"},
+                                    {"free_bytes", "unknown"},
+                                    {"group_count", "upper_bound"},
+                                    {"offset_count", "partial"}}));
+}
+
 TEST_F(Survey, NamesTheRolesThatCannotBeCopied) {
   AddTopic("a");
   SourceAcls acls;
