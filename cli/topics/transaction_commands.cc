@@ -57,6 +57,7 @@ host::Task<int> Describe(Cluster& cluster, Common common, std::string id) {
   PrintObject(common, {{"transactional_id", id},
                        {"state", its->state()},
                        {"began", BeginningOf(*its)},
+                       {"open_ms", its->has_open_ms() ? Json(its->open_ms()) : Json()},
                        {"timeout_ms", its->timeout_ms()},
                        {"producer_id", its->producer_id()},
                        {"producer_epoch", its->producer_epoch()},

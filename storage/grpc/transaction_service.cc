@@ -15,15 +15,20 @@ namespace {
 namespace v1 = admin::v1;
 namespace txn = coordinator::txn;
 
-v1::Transaction TransactionOf(const std::string& id, const txn::Transaction& its, NodeId node) {
+v1::Transaction TransactionOf(const std::string& id, const txn::Transaction& its,
+                              const Coordination& with) {
   v1::Transaction out;
   out.set_name(std::string(kTransactions.prefix) + AsText(id));
   out.set_state(std::string(NameOf(its.status)));
-  out.set_coordinator(node.value());
+  out.set_coordinator(with.peers->self().value());
   out.set_producer_id(its.producer.id.value());
   out.set_producer_epoch(its.producer.epoch.value());
   out.set_timeout_ms(coordinator::MillisecondsOf(its.timeout));
   out.set_began_at_ms(its.began_at.ms);
+  // It has partitions until it is complete.
+  if (!its.partitions.empty()) {
+    out.set_open_ms(std::max<int64_t>(with.peers->host().clock.WallNow().ms - its.began_at.ms, 0));
+  }
   for (const auto& [topic, index] : its.partitions) {
     out.add_partitions("topics/" + topic + "/partitions/" + std::to_string(index));
   }
@@ -37,7 +42,7 @@ host::Task<Answer<v1::ListTransactionsResponse>> List(Coordination with,
   if (!all) co_return std::unexpected(all.error());
   v1::ListTransactionsResponse response;
   for (const auto& [id, its] : *all) {
-    *response.add_transactions() = TransactionOf(id, its, with.peers->self());
+    *response.add_transactions() = TransactionOf(id, its, with);
   }
   CutToPage(request, response.mutable_transactions());
   co_return response;
@@ -47,7 +52,7 @@ host::Task<Answer<v1::Transaction>> Get(Coordination with, v1::GetTransactionReq
   const std::string id = kTransactions.IdIn(request.name());
   const auto its = co_await Ask(with, id, txn::Describe{});
   if (!its) co_return std::unexpected(its.error());
-  co_return TransactionOf(id, *its, with.peers->self());
+  co_return TransactionOf(id, *its, with);
 }
 
 v1::AbortHangingTransactionsRequest OfProducer(const txn::Transaction& its) {
