@@ -100,3 +100,8 @@ export async function call<M extends Method>(
 export function filterString(text: string): string {
   return `"${text.replace(/["\\]/g, "\\$&")}"`;
 }
+
+// The filter for the items of a collection, such as "queues", that a search field finds.
+export function searchFilter(collection: string, search: string): string {
+  return search && `name ~ ${filterString(`${collection}/*${search}*`)}`;
+}

@@ -45,6 +45,8 @@ class Queues(ConsoleCase):
         browser.row("Queues", {"Queue": name, "Depth": "3", "Topics": "queue-jobs"})
         browser.fill("Search queues", "no such queue")
         browser.see("No queue matches")
+        browser.fill("Search queues", "QUEUE <IMG")
+        browser.row("Queues", {"Queue": name})
 
         self.open(f"queues/{quote(name, safe='')}?tab=settings")
         row = browser.row("Settings", {"Setting": "share.auto.offset.reset"})

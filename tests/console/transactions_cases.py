@@ -43,10 +43,13 @@ class Transactions(ConsoleCase):
         hostile = "-x\t\x1b[0m'\\ é`false`"
         self.begin(MARKUP, topic)
         self.begin(hostile, topic)
-        self.open("transactions")
+        self.open("topics")
+        browser.script("const now = Date.now; Date.now = () => now() + 86_400_000")
+        browser.click("Transactions")
         browser.until(lambda: len(browser.rows("Transactions")) == 2)
         row = browser.row("Transactions", {"Transactional ID": MARKUP})
         self.assertEqual((row["State"], row["Partitions"]), ("Ongoing", "ledger/0"))
+        self.assertRegex(row["Open for"], r"^[\d.]+ (ms|s|min)$")
 
         browser.click("Abort", row=MARKUP)
         browser.see_loss("aborts")
@@ -63,7 +66,7 @@ class Transactions(ConsoleCase):
         self.open("transactions")
         browser.see("No open transactions")
         browser.check("Show completed")
-        browser.fill("Search transactional IDs", '"it\'s"')
+        browser.fill("Search transactional IDs", '"IT\'s"')
         browser.see_column("Transactions", "Transactional ID", [MARKUP])
 
     def test_an_abort_spares_the_next_transaction_of_the_producer(self) -> None:

@@ -2,7 +2,7 @@
 // #/mirrors, #/mirrors/NAME and #/mirrors/NAME/TOPIC.
 import type { Mirror } from "weir-api";
 
-import { call, filterString } from "../../api/client";
+import { call, searchFilter } from "../../api/client";
 import { fillPage } from "../../api/pages";
 import { useLoad, useSteady } from "../../api/query";
 import { NONE, count, duration, idOf } from "../../text/format";
@@ -54,7 +54,7 @@ function NoMirrors({ isFiltered }: { isFiltered: boolean }): JSX.Element {
 function MirrorList(): JSX.Element {
   const search = useParameter("q").trim();
   const page = useParameter("page");
-  const filter = search && `name = ${filterString(`mirrors/*${search}*`)}`;
+  const filter = searchFilter("mirrors", search);
   const query = useSteady(
     useLoad(JSON.stringify([filter, page]), (signal) =>
       fillPage(page, PAGE_SIZE, async (paging) => {

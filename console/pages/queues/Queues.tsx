@@ -2,7 +2,7 @@
 // #/queues and #/queues/ID.
 import type { Queue } from "weir-api";
 
-import { call, filterString } from "../../api/client";
+import { call, searchFilter } from "../../api/client";
 import { fillPage } from "../../api/pages";
 import { useLoad, useSteady } from "../../api/query";
 import { count, idOf } from "../../text/format";
@@ -50,7 +50,7 @@ function NoQueues({ isFiltered }: { isFiltered: boolean }): JSX.Element {
 function QueueList(): JSX.Element {
   const search = useParameter("q").trim();
   const page = useParameter("page");
-  const filter = search && `name = ${filterString(`queues/*${search}*`)}`;
+  const filter = searchFilter("queues", search);
   const query = useSteady(
     useLoad(JSON.stringify([filter, page]), async (signal) => {
       let unavailable = 0;

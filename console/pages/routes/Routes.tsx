@@ -2,7 +2,7 @@
 // #/routes and #/routes/NAME.
 import type { Route } from "weir-api";
 
-import { call, filterString } from "../../api/client";
+import { call, searchFilter } from "../../api/client";
 import { fillPage } from "../../api/pages";
 import { useLoad, useSteady } from "../../api/query";
 import { count, idOf } from "../../text/format";
@@ -43,7 +43,7 @@ function NoRoutes({ isFiltered }: { isFiltered: boolean }): JSX.Element {
 function RouteTable(): JSX.Element {
   const search = useParameter("q").trim();
   const page = useParameter("page");
-  const filter = search && `name = ${filterString(`routes/*${search}*`)}`;
+  const filter = searchFilter("routes", search);
   const query = useSteady(
     useLoad(JSON.stringify([filter, page]), (signal) =>
       fillPage(page, PAGE_SIZE, async (paging) => {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Finding, Transaction } from "weir-api";
 
-import { call, filterString } from "../../api/client";
+import { call, searchFilter } from "../../api/client";
 import { fillPage } from "../../api/pages";
 import { useLoad, useQuery, useSteady } from "../../api/query";
-import { NONE, count, duration, idOf } from "../../text/format";
+import { count, duration, idOf } from "../../text/format";
 import { ActionButton } from "../../ui/actions";
 import { Checkbox, Search } from "../../ui/controls";
 import { Badge, Card, Page } from "../../ui/layout";
@@ -37,18 +37,13 @@ function Partitions({ names }: { names: string[] }): JSX.Element {
   );
 }
 
-function age({ state, began_at_ms }: Transaction): string {
-  if (!OPEN_STATES.includes(state)) return NONE;
-  return duration(Math.max(0, Date.now() - Number(began_at_ms)));
-}
-
 const COLUMNS: Column<Transaction>[] = [
   { title: "Transactional ID", cell: ({ name }) => <bdi>{idOf(name)}</bdi> },
   { title: "State", cell: ({ state }) => <Badge tone={TONES[state]}>{state}</Badge> },
   { title: "Partitions", cell: ({ partitions }) => <Partitions names={partitions} /> },
   { title: "Coordinator", cell: ({ coordinator }) => <NodeLinks ids={[coordinator]} /> },
   { title: "Producer ID", isNumeric: true, cell: ({ producer_id }) => producer_id },
-  { title: "Open for", isNumeric: true, cell: age },
+  { title: "Open for", isNumeric: true, cell: ({ open_ms }) => duration(open_ms ?? -1) },
   { title: "Timeout", isNumeric: true, cell: ({ timeout_ms }) => duration(timeout_ms) },
   {
     title: "Actions",
@@ -112,7 +107,7 @@ export function Transactions(): JSX.Element {
   const page = useParameter("page");
   const showsCompleted = useParameter("completed") !== "";
   const filter = [
-    search && `name = ${filterString(`transactions/*${search}*`)}`,
+    searchFilter("transactions", search),
     !showsCompleted && `(${OPEN_STATES.map((state) => `state = ${state}`).join(" OR ")})`,
   ]
     .filter(Boolean)
