@@ -5,7 +5,7 @@ import base64
 from typing import Any
 
 from tests.console.browser import PHONE
-from tests.console.case import MARKUP, ConsoleCase, SecureConsoleCase
+from tests.console.case import MARKUP, ConsoleCase, SecureConsoleCase, shared_cluster
 from tests.console.cluster import ApiError
 from tests.stage.stage import eventually
 
@@ -31,6 +31,10 @@ class Security(SecureConsoleCase):
         except ApiError as error:
             return error.status != 401
         return True
+
+    def await_logged(self, text: str) -> None:
+        request = {"name": "topics/weir-audit", "conditions": [{"operand": text}]}
+        eventually(lambda: self.assertTrue(self.api("Records/SearchRecords", request)["records"]))
 
     def test_users(self) -> None:
         self.log_in(fragment="security/users")
@@ -117,6 +121,36 @@ class Security(SecureConsoleCase):
         self.submit("Delete ACL")
         self.assertEqual(self.acls_of(principal), [read])
 
+    def test_the_acls_of_a_user_include_those_of_her_roles(self) -> None:
+        self.cluster.create_user("sec-ida")
+        self.cluster.sh(
+            "weir role create sec-staff sec-ida && weir role create sec-others"
+            " && weir acl allow sec-ida write topic:sec-own"
+            " && weir acl allow Role:sec-staff read topic:sec-shared"
+            " && weir acl allow Role:sec-others read topic:sec-foreign"
+        )
+        self.log_in(fragment="security/users?q=sec-ida")
+        self.browser.click("Show ACLs", row="sec-ida")
+        self.browser.see_column("ACLs", "Principal", ["User:sec-ida", "Role:sec-staff"])
+        own = self.cluster.sh("weir acl list sec-ida 2>&1")
+        self.assertIn("add --inherited", own)
+        self.assertNotIn("sec-shared", own)
+        self.assertIn("sec-shared", self.cluster.sh("weir acl list sec-ida --inherited"))
+
+    def test_the_audit_log_finds_any_name_and_tells_a_cancelled_promotion(self) -> None:
+        name = "Zoë O'Müller"
+        self.cluster.create_user(name)
+        source = shared_cluster(secure=False)
+        self.cluster.sh(f"weir mirror create sec-dr --source {source.kafka} --topic sec-none")
+        self.addCleanup(self.api, "Mirrors/DeleteMirror", {"name": "mirrors/sec-dr"})
+        self.cluster.sh("weir mirror promote sec-dr --cancel")
+        self.await_logged("cancel: true")
+        self.log_in(fragment="security/audit?event=change")
+        self.browser.row("Audit log", {"Action": "Promotion cancelled", "Outcome": "allowed"})
+        self.browser.fill("Search the audit log", name)
+        self.browser.see_column("Audit log", "Action", ["CreateUser"])
+        self.assertIn(f"users/{name}", self.browser.rows("Audit log")[0]["Summary"])
+
     def test_explain_for_another_user(self) -> None:
         self.log_in(fragment="security/explain")
         self.browser.fill("User", "sec-frank")
@@ -159,18 +193,12 @@ class Security(SecureConsoleCase):
         self.assertEqual(limits(), {})
 
     def test_audit_log(self) -> None:
-        def await_logged(text: str) -> None:
-            request = {"name": "topics/weir-audit", "conditions": [{"operand": text}]}
-            eventually(
-                lambda: self.assertTrue(self.api("Records/SearchRecords", request)["records"])
-            )
-
         stray = base64.b64encode(b'\xff{"principal":{"a":1},"time":"\\u12').decode()
         self.api("Records/ProduceRecord", {"name": "topics/weir-audit", "value": stray})
         self.assertFalse(self.accepts(f"sec-zoë {MARKUP}", "a guess"))
         self.create_topic("sec-audited")
-        await_logged("sec-zo")
-        await_logged("sec-audited")
+        self.await_logged("sec-zo")
+        self.await_logged("sec-audited")
 
         self.log_in(fragment="security/audit")
         self.browser.row("Audit log", {"Action": "Not an audit event"})
@@ -209,7 +237,7 @@ class DeniedUser(SecureConsoleCase):
         )
 
         self.log_in("sec-grace")
-        self.browser.see_stat("Topics", "1")
+        self.browser.see_stat("Topics", "≥ 1")
         self.browser.click("Topics")
         self.browser.until(lambda: len(self.browser.rows("Topics")) == 1, "one topic")
         self.browser.click("sec-mine")

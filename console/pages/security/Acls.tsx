@@ -11,6 +11,9 @@ import { AclTable } from "./AclTable";
 import { RESOURCE_TYPES, parseResourceType, principalOf, resourceTypeOf } from "./aclWords";
 import { FilterSelect } from "./FilterSelect";
 
+const INHERITED =
+  "With the ACLs of the user’s roles and of User:*, but not those of the groups in a token.";
+
 export function Acls(): JSX.Element {
   const principal = principalOf(useParameter("principal"));
   const type = parseResourceType(useParameter("type"));
@@ -22,6 +25,7 @@ export function Acls(): JSX.Element {
         resource_type: type && resourceTypeOf(type),
         ...(name ? { resource_name: name, pattern_type: "PATTERN_TYPE_MATCH" } : {}),
       },
+      include_inherited: true,
       page_size: PAGE_SIZE,
       page_token: useParameter("page"),
     }),
@@ -70,7 +74,7 @@ export function Acls(): JSX.Element {
                 </ActionButton>
               )}
             />
-            <Pager next={next_page_token} />
+            <Pager next={next_page_token} summary={principal.startsWith("User:") && INHERITED} />
           </>
         )}
       </Loaded>

@@ -15,7 +15,7 @@ import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded, Notice } from "../../ui/states";
 import { PAGE_SIZE, Pager, Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
-import { conditionsOf, newestFirst, subjectsOf } from "./auditEvents";
+import { cancelsPromotion, conditionsOf, newestFirst, subjectsOf } from "./auditEvents";
 import type { AuditEvent } from "./auditEvents";
 import { FilterSelect } from "./FilterSelect";
 
@@ -34,7 +34,11 @@ const TONES = new Map<string, Tone>([
 ]);
 const LINE_BYTES_MAX = 16_384;
 
-function actionOf({ fields }: AuditEvent): string {
+function actionOf(event: AuditEvent): string {
+  const { fields } = event;
+  if (cancelsPromotion(event)) {
+    return fields.get("outcome") === "allowed" ? "Promotion cancelled" : "Cancel promotion";
+  }
   const action = fields.get("action") ?? fields.get("event") ?? "Not an audit event";
   return fields.get("event") === "login" ? `Login (${action})` : action.replace(/^\/.*\//, "");
 }

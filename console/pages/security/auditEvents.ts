@@ -36,11 +36,20 @@ export function newestFirst(records: TopicRecord[]): AuditEvent[] {
   return records.map(auditEventOf).sort((a, b) => b.timeMs - a.timeMs);
 }
 
-// The names, operations and permissions in a request, which is in Protobuf's text format.
+const SUBJECT = /"((?:[^"\\]|\\.)*)"|\b(?:OPERATION|PERMISSION)_(\w+)|(\w+): true\b/g;
+
+// The names, operations, permissions and options in a request, which is in Protobuf's text format.
 export function subjectsOf(request: string): string {
-  const found = request.matchAll(/"((?:[^"\\]|\\.)*)"|\b(?:OPERATION|PERMISSION)_(\w+)/g);
-  const subjects = [...found].map(([, name, word]) => name ?? word.toLowerCase());
+  const subjects = [...request.matchAll(SUBJECT)].map(
+    ([, name, word, option]) => name?.replace(/\\(["'\\])/g, "$1") ?? option ?? word.toLowerCase(),
+  );
   return [...new Set(subjects)].join(" · ") || request.replace(/ ?request_id: \w+/, "");
+}
+
+// One method both starts and cancels a promotion.
+export function cancelsPromotion({ fields }: AuditEvent): boolean {
+  const options = [...(fields.get("request") ?? "").matchAll(SUBJECT)].map((match) => match[3]);
+  return Boolean(fields.get("action")?.endsWith("/PromoteMirror")) && options.includes("cancel");
 }
 
 // The log is JSON in ASCII.
@@ -48,6 +57,17 @@ function asLogged(text: string): string {
   return JSON.stringify(text)
     .slice(1, -1)
     .replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
+// A search has at most eight conditions.
+const TEXT_PARTS_MAX = 5;
+
+// A request escapes its quotes and backslashes once more than the other fields do, so the text
+// around them is sought in parts.
+function partsOf(text: string): string[] {
+  const parts = text.split(/["'\\]/).filter(Boolean);
+  if (parts.length === 0) return [text];
+  return parts.sort((a, b) => b.length - a.length).slice(0, TEXT_PARTS_MAX);
 }
 
 type Conditions = NonNullable<RequestOf<"Records/SearchRecords">["conditions"]>;
@@ -60,7 +80,11 @@ export function conditionsOf(
     { part: field, path: "principal", operand: filters.user.trim(), ignore_case: true },
     { part: field, path: "event", comparison: "COMPARISON_EQUAL", operand: filters.event },
     { part: field, path: "outcome", comparison: "COMPARISON_EQUAL", operand: filters.outcome },
-    { part: "PART_VALUE", operand: asLogged(filters.text.trim()), ignore_case: true },
+    ...partsOf(filters.text.trim()).map((text) => ({
+      part: "PART_VALUE" as const,
+      operand: asLogged(text),
+      ignore_case: true,
+    })),
   ];
   return conditions.filter((each) => each?.operand);
 }
