@@ -2,7 +2,7 @@
 // Every change goes through an ActionDialog: a form, a preview of what will happen, and the
 // equivalent command.
 import { useEffect, useId, useRef, useState } from "react";
-import type { FormEvent, ReactNode } from "react";
+import type { FormEvent, ReactNode, SyntheticEvent } from "react";
 
 import { ApiError } from "../api/client";
 import { Consent } from "../api/consent";
@@ -26,9 +26,17 @@ interface DialogProps {
   children: ReactNode;
 }
 
+// Escape also closes a list of suggestions or a file chooser. So after the user has entered
+// something, it only warns the first time.
 export function Dialog({ title, isWide, onClose, children }: DialogProps): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
   const titleId = useId();
+  const [form, setForm] = useState<"untouched" | "edited" | "warned">("untouched");
+  const cancel = (event: SyntheticEvent): void => {
+    if (event.target !== dialog.current || form !== "edited") return;
+    event.preventDefault();
+    setForm("warned");
+  };
   useEffect(() => {
     const opener = document.activeElement as HTMLElement | null;
     dialog.current?.showModal();
@@ -40,13 +48,20 @@ export function Dialog({ title, isWide, onClose, children }: DialogProps): JSX.E
       ref={dialog}
       className={isWide ? "wide" : undefined}
       aria-labelledby={titleId}
-      onCancel={onClose}
+      onChange={() => setForm("edited")}
+      onCancel={cancel}
+      onClose={(event) => event.target === dialog.current && onClose()}
     >
       <header>
         <h2 id={titleId}>{title}</h2>
         <Button kind="quiet" icon="close" aria-label="Close" onClick={onClose} />
       </header>
       {children}
+      {form === "warned" && (
+        <div className="escape-warning">
+          <Notice tone="warning">Press Escape again to discard what you have entered.</Notice>
+        </div>
+      )}
     </dialog>
   );
 }

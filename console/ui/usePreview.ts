@@ -9,6 +9,8 @@ import type { Call } from "../api/consent";
 
 const DELAY_MS = 150;
 const RETRY_MS = 2000;
+// These refusals end when the user has stopped the consumers, as their messages ask.
+const HAS_MEMBERS = ["NON_EMPTY_GROUP", "GROUP_SUBSCRIBED_TO_TOPIC"];
 
 // `signal` is for other calls than those of `dryRun`.
 export type LoadPreview = (dryRun: Call, signal: AbortSignal) => Promise<ReactNode>;
@@ -38,7 +40,9 @@ export function usePreview(key: string | undefined, load?: LoadPreview): Preview
         );
       if (cancel.signal.aborted || !outcome) return;
       setShown({ key, ...outcome });
-      if (outcome.error?.isTransient) timer = setTimeout(run, RETRY_MS);
+      const { error } = outcome;
+      if (error && (error.isTransient || HAS_MEMBERS.includes(error.reason)))
+        timer = setTimeout(run, RETRY_MS);
     };
     let timer = setTimeout(run, DELAY_MS);
     return () => {

@@ -182,6 +182,12 @@ class Groups(ConsoleCase):
             browser.fill("Shift by", "1")
             browser.see("This group has active members")
             self.assertFalse(browser.button("Shift offsets").is_enabled())
+            browser.cancel()
+            browser.click("Reset offsets")
+            browser.see("This group has active members")
+        browser.until(
+            lambda: browser.button("Reset offsets").is_enabled(), "the dialog to continue"
+        )
 
     def test_the_list_is_searched_sorted_and_paged(self) -> None:
         browser = self.browser

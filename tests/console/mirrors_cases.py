@@ -4,6 +4,8 @@
 from collections.abc import Callable
 from typing import Any
 
+from selenium.webdriver.common.keys import Keys
+
 from tests.console.browser import PHONE
 from tests.console.case import MARKUP, ConsoleCase
 from tests.console.cluster import DevCluster
@@ -66,8 +68,21 @@ class Mirrors(ConsoleCase):
         browser = self.browser
         topic = self.prepare("mirror-moved")
         password = self.source.passwords["admin"]
+        self.source.sh(
+            f"weir topic create unmoved --partitions 1 && weir group seek in --topic {topic} --to 1"
+            " && for group in out-1 out-2; do weir group seek $group --topic unmoved --to 0; done"
+        )
+        self.addCleanup(self.delete_group, "in")
+        self.cluster.sh("weir quota set client:only-here producer_byte_rate=1000000")
+        self.addCleanup(self.cluster.sh, "weir quota delete client:only-here --yes")
         self.open("mirrors")
         browser.see("No mirrors yet")
+        self.fill_in("move", topic, "wrong")
+        browser.press(Keys.ESCAPE)
+        browser.see("Press Escape again to discard")
+        self.assertEqual(browser.field("Name").get_property("value"), "move")
+        browser.press(Keys.ESCAPE)
+        browser.see_no("Bootstrap servers")
         self.fill_in("move", topic, "wrong")
         browser.click("Check source")
         browser.find("dialog [role=alert]")
@@ -75,6 +90,7 @@ class Mirrors(ConsoleCase):
         self.assertEqual(browser.field("Password").get_attribute("type"), "password")
         browser.click("Check source")
         browser.see_stat("Topics to copy", "1")
+        browser.see_stat("Groups to copy", "1")
         browser.fill("Topics", f"{topic}*")
         self.assertFalse(browser.button("Create mirror").is_enabled())
         browser.click("Check source")
@@ -99,6 +115,7 @@ class Mirrors(ConsoleCase):
         browser.click("Verify")
         browser.click("Compare")
         browser.see("All records that both sides have are equal")
+        self.assertNotIn("only-here", browser.text())
         self.cluster.sh(browser.command())
         browser.click("Close")
 
@@ -149,7 +166,7 @@ class Mirrors(ConsoleCase):
         self.assertEqual(browser.overflow(), 0)
         browser.click("Pause")
         browser.submit("Pause mirror")
-        browser.go("mirrors")
+        browser.go("mirrors?q=STAND")
         browser.row("Mirrors", {"Mirror": "standby", "State": "Paused", "Topics": "1"})
         browser.click("standby")
         browser.click("Resume")

@@ -9,7 +9,7 @@ export function explainMembers(consequence: string): (thrown: unknown) => never 
     if (reason !== "NON_EMPTY_GROUP") throw thrown;
     const message =
       `This group has active members, and ${consequence}. ` +
-      "Stop all of its consumers, wait until its state is Empty, and try again.";
+      "Stop all of its consumers. This dialog continues when they have left.";
     throw new ApiError(code, message, reason);
   };
 }
