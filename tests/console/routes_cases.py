@@ -11,7 +11,9 @@ LARGE = '{"value": {"total": [{"numeric": [">", 100]}]}}'
 class Routes(ConsoleCase):
     def setUp(self) -> None:
         self.source = self.create_topic("route-source")
-        self.target = self.create_topic("route-target")
+        self.target = self.create_topic(
+            "route-target-with-a-name-that-is-far-wider-than-its-column"
+        )
         self.addCleanup(self.delete_routes)
         self.cluster.sh(f"weir produce {self.source}", '{"total": 5}\n{"total": 500}\n' + MARKUP)
 
@@ -47,6 +49,13 @@ class Routes(ConsoleCase):
         browser.row("Partitions", {"Position": "3", "Lag": "0"})
         browser.click("Recent records")
         browser.row("Results", {"Result": "Match", "Targets": self.target})
+        overlap = """
+            const [link, cell] = [arguments[0], arguments[0].closest("td")];
+            return link.getBoundingClientRect().right - cell.getBoundingClientRect().right;
+        """
+        self.assertLessEqual(
+            browser.script(overlap, browser.find(".route-results .topic-links a")), 0
+        )
 
     def test_a_route_is_paused_resumed_and_deleted(self) -> None:
         browser = self.browser
@@ -63,7 +72,7 @@ class Routes(ConsoleCase):
         browser.see("will read new records")
         self.cluster.sh(browser.command())
 
-        self.open("routes")
+        self.open("routes?q=KEY")
         browser.row("Routes", {"Route": "keys", "State": "Running", "Targets": self.target})
         browser.click("keys")
         browser.row("Rules", {"Pattern": pattern})

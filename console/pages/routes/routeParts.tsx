@@ -31,7 +31,7 @@ export function TopicList({ topics }: { topics: string[] }): JSX.Element {
   return (
     <span className="topic-links">
       {distinct.slice(0, TOPICS_SHOWN).map((topic) => (
-        <a key={topic} href={href(["topics", topic])}>
+        <a key={topic} title={topic} href={href(["topics", topic])}>
           {topic}
         </a>
       ))}
