@@ -5,6 +5,7 @@ from tests.console.browser import PHONE
 from tests.console.case import ConsoleCase, shared_browser
 from tests.console.cluster import DevCluster
 from tests.s3.store import Store
+from tests.stage.stage import eventually
 
 
 class WithoutBucket(ConsoleCase):
@@ -58,6 +59,50 @@ class WithBucket(ConsoleCase):
             self.assertEqual("Type archive to confirm" in browser.text(), destroys)
             printed = self.cluster.sh(f"{browser.command()} --dry-run 2>&1")
             self.assertEqual("this " in printed, destroys, printed)
+
+    def test_retention_trim_and_deletion_count_the_records_in_the_bucket(self) -> None:
+        browser = self.browser
+
+        def await_offsets(column: str, expected: str) -> None:
+            def check() -> None:
+                request = {"name": "topics/ledger"}
+                (partition,) = self.api("Tiering/GetTopicTiering", request)["partitions"]
+                self.assertEqual(partition[column], expected, partition)
+
+            eventually(check)
+
+        def confirm(label: str) -> None:
+            browser.fill("Type ledger to confirm", "ledger")
+            browser.submit(label)
+
+        self.cluster.sh(
+            "weir topic create ledger -c remote.storage.enable=true -c local.retention.ms=1"
+            " && seq 20 | weir produce ledger --timestamp=-3h"
+        )
+        await_offsets("local_start_offset", "20")
+        self.cluster.sh("seq 21 50 | weir produce ledger")
+        await_offsets("local_start_offset", "50")
+
+        self.open("topics/ledger?tab=settings&q=retention.ms")
+        browser.click("Edit", row="retention.ms")
+        browser.fill("Value", "1h")
+        browser.see_loss("it has 50 records, and loses 20 records now")
+        confirm("Save")
+        await_offsets("remote_start_offset", "20")
+
+        browser.click("Trim")
+        browser.select("Delete", "Records before an offset")
+        browser.fill("Offset", "45")
+        browser.see_loss("25 records")
+        confirm("Delete records")
+        self.assertEqual(
+            self.cluster.sh("weir consume ledger").split(), ["46", "47", "48", "49", "50"]
+        )
+
+        browser.click("Delete")
+        browser.see_loss("5 records")
+        confirm("Delete topic")
+        self.assertNotIn("ledger", self.cluster.sh("weir topic list"))
 
     def test_a_shorter_life_of_backups_is_confirmed(self) -> None:
         browser = self.browser
