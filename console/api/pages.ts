@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Caveat } from "weir-api";
+
 export interface ListPage<T> {
   items: T[];
   next: string;
+  // Those of the whole list.
+  caveats?: Caveat[];
 }
 
 // The server scans more items in one call when the page is larger.
@@ -16,13 +20,14 @@ export async function fillPage<T>(
 ): Promise<ListPage<T>> {
   const items: T[] = [];
   let next = token;
+  let caveats: Caveat[] | undefined;
   do {
     const page = await load({
       page_token: next,
       page_size: next === token ? size : SCAN_PAGE_SIZE,
     });
     items.push(...page.items);
-    next = page.next;
+    ({ next, caveats } = page);
   } while (next && items.length < size);
-  return { items, next };
+  return { items, next, caveats };
 }

@@ -10,41 +10,52 @@ export interface Query<T> {
   data?: T;
   // With `data`, the error is that of a later refresh.
   error?: ApiError;
+  // When `data` was loaded, by the browser's clock.
+  loadedAt?: number;
 }
 
 const REFRESH = "weir:refresh";
 const OUTAGE = "weir:outage";
 const REFRESH_MS = 5000;
 const RETRY_MS = 2000;
+const SLOW = new ApiError("deadline_exceeded", "The cluster is slow to respond.");
 
 // Reloads every query on the page.
 export function refresh(): void {
   dispatchEvent(new Event(REFRESH));
 }
 
-// The errors of all queries that show outdated data.
-const outages = new Set<ApiError>();
+interface Outage {
+  error: ApiError;
+  // When the data was loaded, by the browser's clock.
+  loadedAt: number;
+}
+
+// One for each query that shows old data.
+const outages = new Set<Outage>();
 
 function subscribeToOutages(changed: () => void): () => void {
   addEventListener(OUTAGE, changed);
   return () => removeEventListener(OUTAGE, changed);
 }
 
-// Why some data on the page is outdated, if it is.
-export function useOutage(): ApiError | undefined {
-  return useSyncExternalStore(subscribeToOutages, () => [...outages][0]);
+// Why the oldest data on the page could not be refreshed, if there is such data.
+export function useOutage(): Outage | undefined {
+  const oldest = (): Outage | undefined => [...outages].sort((a, b) => a.loadedAt - b.loadedAt)[0];
+  return useSyncExternalStore(subscribeToOutages, oldest);
 }
 
-function useOutageReport(error?: ApiError): void {
+function useOutageReport(error?: ApiError, loadedAt?: number): void {
   useEffect(() => {
-    if (!error) return undefined;
-    outages.add(error);
+    if (!error || loadedAt === undefined) return undefined;
+    const outage = { error, loadedAt };
+    outages.add(outage);
     dispatchEvent(new Event(OUTAGE));
     return () => {
-      outages.delete(error);
+      outages.delete(outage);
       dispatchEvent(new Event(OUTAGE));
     };
-  }, [error]);
+  }, [error, loadedAt]);
 }
 
 // `key` names what `load` returns. With an `everyMs` of 0 it is loaded once.
@@ -60,6 +71,9 @@ export function useLoad<T>(
   useEffect(() => {
     let cancel = new AbortController();
     let timer = 0;
+    // A request that hangs leaves the data as old as one that fails.
+    const markOverdue = (): void =>
+      setState((old) => (old.data === undefined || old.error ? old : { ...old, error: SLOW }));
     const stop = (): void => {
       cancel.abort();
       clearTimeout(timer);
@@ -69,17 +83,19 @@ export function useLoad<T>(
       cancel = new AbortController();
       const { signal } = cancel;
       let delay = everyMs;
+      if (everyMs > 0) timer = window.setTimeout(markOverdue, Math.max(everyMs, REFRESH_MS));
       try {
         const data = await latest.current(signal);
-        if (!signal.aborted) setState({ key, data });
+        if (!signal.aborted) setState({ key, data, loadedAt: Date.now() });
       } catch (thrown) {
         if (signal.aborted) return;
         const error = ApiError.from(thrown);
-        const keeps = error.isTransient;
-        setState((old) => ({ key, error, data: keeps && old.key === key ? old.data : undefined }));
+        setState((old) => ({ ...(error.isTransient && old.key === key && old), key, error }));
         if (error.isTransient) delay = RETRY_MS;
       }
-      if (delay > 0 && !signal.aborted && !document.hidden) timer = window.setTimeout(run, delay);
+      if (signal.aborted) return;
+      clearTimeout(timer);
+      if (delay > 0 && !document.hidden) timer = window.setTimeout(run, delay);
     };
     const resume = (): void => {
       if (!document.hidden && everyMs > 0) void run();
@@ -95,7 +111,7 @@ export function useLoad<T>(
   }, [key, everyMs]);
 
   const query: Query<T> = state.key === key ? state : {};
-  useOutageReport(query.data === undefined ? undefined : query.error);
+  useOutageReport(query.error, query.loadedAt);
   return query;
 }
 

@@ -6,6 +6,7 @@ import { refresh, useLoad, useOutage } from "../api/query";
 import { CurrentSession } from "../api/session";
 import type { Session } from "../api/session";
 import { LoginPage, signOnFailure } from "../pages/login/LoginPage";
+import { timestamp } from "../text/format";
 import { useUtc } from "../text/timeZone";
 import { ErrorBoundary } from "../ui/ErrorBoundary";
 import { href, useLocation } from "../ui/location";
@@ -23,10 +24,12 @@ function Section({ id, path }: { id: string; path: string[] }): JSX.Element {
 function OutageNotice(): JSX.Element | null {
   const outage = useOutage();
   if (!outage) return null;
+  const { error, loadedAt } = outage;
   return (
     <Notice tone="warning">
-      <strong>Reconnecting…</strong> {outage.message}
-      {outage.code === "unreachable" && " Every other node serves the console too."}
+      <strong>Reconnecting…</strong> {error.message} This page shows old figures, some from as long
+      ago as {timestamp(loadedAt)}.
+      {error.code === "unreachable" && " Every other node serves the console too."}
     </Notice>
   );
 }
@@ -35,6 +38,7 @@ function Console(): JSX.Element {
   const [id = "overview", ...path] = useLocation().path;
   // Every view below is rendered again when the time zone changes.
   const isUtc = useUtc();
+  const isStale = useOutage() !== undefined;
   const main = useRef<HTMLElement>(null);
   const place = href([id, ...path]);
   useEffect(() => {
@@ -44,7 +48,7 @@ function Console(): JSX.Element {
   return (
     <div className="console">
       <Sidebar current={id} isUtc={isUtc} />
-      <main ref={main} tabIndex={-1}>
+      <main ref={main} tabIndex={-1} className={isStale ? "stale" : undefined}>
         <OutageNotice />
         <ErrorBoundary>
           <Section id={id} path={path} />

@@ -75,8 +75,8 @@ interface LoadedProps<T> {
   children: (data: T) => ReactNode;
 }
 
-// Data that could not be refreshed stays on the page, dimmed. The App says why, once.
+// Data that could not be refreshed stays on the page. The App dims it, and says why.
 export function Loaded<T>({ query, children }: LoadedProps<T>): JSX.Element {
   if (query.data === undefined) return query.error ? <Failure error={query.error} /> : <Loading />;
-  return <div className={query.error ? "loaded stale" : "loaded"}>{children(query.data)}</div>;
+  return <div className="loaded">{children(query.data)}</div>;
 }

@@ -48,7 +48,9 @@ class DevCluster(Stage):
 
     def _start(self) -> None:
         ports = ["--console-port", str(self.free_ports())]
-        self.run("weir", "dev", "start", *ports, *self._options)
+        # With a rack, the console shows the traffic between racks.
+        programs = ["--bin", self.programs_with(["--rack=east"])] if self.secure else []
+        self.run("weir", "dev", "start", *ports, *programs, *self._options)
         self.processes = {each["name"]: each for each in self.weir("dev", "status")}
         self.kafka = ",".join(each["kafka"] for each in self.processes.values() if each["kafka"])
         if self.secure:
@@ -58,6 +60,16 @@ class DevCluster(Stage):
             "weir config set offsets.topic.num.partitions=3 transaction.state.log.num.partitions=3"
             " group.initial.rebalance.delay.ms=0"
         )
+
+    def programs_with(self, node_flags: Sequence[str]) -> str:
+        """A folder for `weir dev start --bin`, whose storage node has these flags too."""
+        programs = self.folder / "programs"
+        programs.mkdir()
+        (programs / "weir-controller").symlink_to(self.folder / "bin/weir-controller")
+        node = shlex.join([str(self.folder / "bin/weir-storage"), *node_flags])
+        (programs / "weir-storage").write_text(f'#!/bin/sh\nexec {node} "$@"\n')
+        (programs / "weir-storage").chmod(0o755)
+        return programs.name
 
     def sh(self, line: str, given: str = "") -> str:
         """What a line of bash prints; it must succeed."""

@@ -37,19 +37,41 @@ class Outages(ConsoleCase):
         self.assertFalse(browser.button("Transfer leadership").is_enabled())
         browser.cancel()
 
+        browser.click("Overview")
+        browser.see("Unhealthy")
+        browser.see_stat("Nodes online", "2 of 3")
+        self.cluster.run("weir", "dev", "kill", f"controller-{follower % 3 + 1}")
+        browser.see("Unhealthy (old)", "This page shows old figures")
+        browser.see_stat("Nodes online", "2 of 3 (old)")
+        browser.click("Topics")
+        browser.row("Topics", {"Name": "survivor", "Status": "2 under-replicated State unknown"})
+
     def test_the_serving_node_is_killed_and_comes_back(self) -> None:
         browser = self.browser
-        self.open("quorum", node=2)
-        browser.see_stat("Voters reachable", "3 of 3")
+        self.open(node=2)
+        browser.see("Healthy", "No node is offline", "All replicas in sync")
+        browser.see_column("Nodes", "Status", ["Active"] * 3)
         browser.script("window.isSamePage = true")
         self.kill("node-2")
-        browser.see("Reconnecting…", "Every other node serves the console too.")
-        self.assertEqual(len(browser.rows("Controllers")), 3)
+        browser.see("Reconnecting…", "Every other node serves the console too.", "Health unknown")
+        browser.see_stat("Nodes online", "3 of 3 (old)")
+        for claim in ("Healthy", "No node is offline", "All replicas in sync"):
+            browser.see_no(claim)
+        self.assertLess(float(browser.find(".stats").value_of_css_property("opacity")), 1)
+        self.assertEqual(len(browser.rows("Nodes")), 3)
         self.cluster.sh("weir dev restart node-2")
         browser.see_no("Reconnecting…")
         browser.click("Nodes")
         browser.row("Nodes", {"Node": "Node 2", "Status": "Active"})
         self.assertTrue(browser.script("return window.isSamePage"))
+
+    def test_figures_are_marked_as_old_while_their_request_hangs(self) -> None:
+        self.open("quorum")
+        self.browser.see_stat("Voters reachable", "3 of 3")
+        self.browser.hold_requests("DescribeQuorum")
+        self.browser.see("The cluster is slow to respond. This page shows old figures")
+        self.browser.release_requests()
+        self.browser.see_no("old figures")
 
 
 class Frame(ConsoleCase):

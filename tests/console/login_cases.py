@@ -2,7 +2,6 @@
 """Logging in and out over TLS, by password and by OpenID Connect."""
 
 import contextlib
-import shlex
 
 from tests.console.case import ConsoleCase, SecureConsoleCase, shared_browser
 from tests.console.cluster import DevCluster
@@ -27,6 +26,11 @@ class PasswordLogin(SecureConsoleCase):
         # Another node on the same host has its own session, and leaves this one alone.
         self.open(node=2)
         self.browser.log_in("admin", self.cluster.passwords["admin"])
+        self.open()
+        self.browser.button("Log out")
+        self.browser.script("window.fetch = () => Promise.reject(new TypeError())")
+        self.browser.click("Log out")
+        self.assertIn("still logged in", self.browser.find(".toast.failure[role=alert]").text)
         self.open()
         self.browser.click("Log out")
         self.browser.see("Log in to Weir")
@@ -62,14 +66,8 @@ class SignOnCluster(DevCluster):
             f"--console_oidc_client_id={CLIENT_ID}",
             f"--console_oidc_client_secret_file={self.folder}/client.secret",
         ]
-        programs = self.folder / "programs"
-        programs.mkdir()
-        (programs / "weir-controller").symlink_to(self.folder / "bin/weir-controller")
-        node = shlex.join([str(self.folder / "bin/weir-storage"), *flags])
-        (programs / "weir-storage").write_text(f'#!/bin/sh\nexec {node} "$@"\n')
-        (programs / "weir-storage").chmod(0o755)
         self.sh(
-            "weir dev start --secure --controllers 1 --nodes 1 --bin programs"
+            f"weir dev start --secure --controllers 1 --nodes 1 --bin {self.programs_with(flags)}"
             f" --console-port {self.free_ports()}"
         )
         self.processes = {each["name"]: each for each in self.weir("dev", "status")}

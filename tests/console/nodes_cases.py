@@ -18,7 +18,10 @@ class Nodes(ConsoleCase):
         browser = self.browser
         with self.cluster.extra_node(f"--rack={MARKUP}") as extra:
             self.create_topic("hosted", 0, assignments=[{"replicas": [extra.id]}])
-            self.cluster.sh("seq 1000 | weir produce hosted && weir consume hosted --rack far")
+            self.cluster.sh(
+                "head -c 1800000 /dev/urandom | base64 -w 10000 | weir produce hosted"
+                " && weir consume hosted --rack far > /dev/null"
+            )
             self.open("nodes")
             traffic = browser.row("Cross-rack traffic", {"Topic": "hosted", "Produce": "0 B/s"})
             self.assertNotIn("0 B/s", (traffic["Fetch"], traffic["Unknown rack"]))
@@ -35,6 +38,12 @@ class Nodes(ConsoleCase):
             browser.submit("Drain")
             browser.row("Operations", {"Status": "Succeeded", "Progress": "1 of 1 partition"})
             self.assertEqual(self.node(extra.id)["replica_count"], 0)
+            browser.click("Nodes")
+            browser.row("Nodes", {"Node": f"Node {extra.id}", "Status": "Active Drained"})
+            self.assertRegex(self.cluster.sh("weir node list"), r"active +drained")
+            # Some seconds later, 2.4 MB in the last minute are still that rate.
+            browser.row("Cross-rack traffic", {"Topic": "hosted", "Fetch": "40 kB/s"})
+            browser.click(f"Node {extra.id}")
 
             browser.click("Undrain")
             browser.submit("Undrain")

@@ -4,9 +4,10 @@ import type { CrossRackTraffic, TopicStatistics } from "weir-api";
 
 import { useQuery } from "../../api/query";
 import { byteRate } from "../../text/format";
+import { Caveats, Figure, caveatsOf } from "../../ui/Figure";
 import { Card } from "../../ui/layout";
 import { href } from "../../ui/location";
-import { Empty, Loaded, Notice } from "../../ui/states";
+import { Empty, Loaded } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 
@@ -35,7 +36,13 @@ const COLUMNS: Column<TopicStatistics>[] = [
   ...CAUSES.map(([title, cause]): Column<TopicStatistics> => ({
     title,
     isNumeric: true,
-    cell: (topic) => byteRate(rateOf(topic, cause)),
+    cell: (topic) => (
+      <Figure
+        of={{ cross_rack: rateOf(topic, cause), caveats: topic.caveats }}
+        field="cross_rack"
+        format={byteRate}
+      />
+    ),
   })),
 ];
 
@@ -45,31 +52,30 @@ export function CrossRackCard(): JSX.Element {
     include_internal: true,
     page_size: 10,
   });
-  const unavailable = query.data?.unavailable_nodes ?? [];
+  const caveats = query.data?.totals ? caveatsOf(query.data.totals, "cross_rack") : [];
+  const none = caveats.length > 0 ? "No traffic between racks is known" : "No records cross racks";
   return (
-    <>
-      {unavailable.length > 0 && (
-        <Notice tone="warning">
-          Cross-rack traffic leaves out nodes that did not respond: {unavailable.join(", ")}.
-        </Notice>
+    <Card
+      flush
+      title="Cross-rack traffic"
+      actions={<span className="muted">The ten busiest topics, averaged over the last minute</span>}
+    >
+      {caveats.length > 0 && (
+        <div className="card-body">
+          <Caveats of={[{ caveats }]} />
+        </div>
       )}
-      <Card
-        flush
-        title="Cross-rack traffic"
-        actions={<span className="muted">The ten busiest topics, over about a minute</span>}
-      >
-        <Loaded query={query}>
-          {({ totals, topics }) => (
-            <Table
-              label="Cross-rack traffic"
-              columns={COLUMNS}
-              rows={[totals, ...topics].filter(hasTraffic)}
-              rowKey={({ topic }) => topic}
-              empty={<Empty icon="nodes" title="No records cross racks" />}
-            />
-          )}
-        </Loaded>
-      </Card>
-    </>
+      <Loaded query={query}>
+        {({ totals, topics }) => (
+          <Table
+            label="Cross-rack traffic"
+            columns={COLUMNS}
+            rows={[totals, ...topics].filter(hasTraffic)}
+            rowKey={({ topic }) => topic}
+            empty={<Empty icon="nodes" title={none} />}
+          />
+        )}
+      </Loaded>
+    </Card>
   );
 }

@@ -6,6 +6,7 @@ import { fillPage } from "../../api/pages";
 import { useLoad, useQuery, useSteady } from "../../api/query";
 import { NONE, count } from "../../text/format";
 import { Checkbox } from "../../ui/controls";
+import { Caveats } from "../../ui/Figure";
 import { Badge, Card, Details, Page, Stat, Stats } from "../../ui/layout";
 import { href, setParameters, useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
@@ -51,6 +52,12 @@ function address({ host, port }: metadata_Listener): string {
   return `${host.includes(":") && !host.startsWith("[") ? `[${host}]` : host}:${port}`;
 }
 
+function NoReplicas(props: { onlyLagging: boolean; isPartial: boolean }): JSX.Element {
+  if (props.isPartial) return <Empty icon="lock" title="None in the topics that you may see" />;
+  if (props.onlyLagging) return <Empty icon="check" title="All replicas are in sync" />;
+  return <Empty title="This node holds no replicas" />;
+}
+
 function Replicas({ id }: { id: number }): JSX.Element {
   const page = useParameter("page");
   const onlyLagging = useParameter("lagging") !== "";
@@ -60,7 +67,7 @@ function Replicas({ id }: { id: number }): JSX.Element {
       fillPage(page, PAGE_SIZE, async (paging) => {
         const request = { parent: "topics/-", filter, ...paging };
         const listed = await call("Partitions/ListPartitions", request, signal);
-        return { items: listed.partitions, next: listed.next_page_token };
+        return { items: listed.partitions, next: listed.next_page_token, caveats: listed.caveats };
       }),
     ),
   );
@@ -77,19 +84,19 @@ function Replicas({ id }: { id: number }): JSX.Element {
       }
     >
       <Loaded query={query}>
-        {({ items, next }) => (
+        {({ items, next, caveats = [] }) => (
           <>
+            {caveats.length > 0 && (
+              <div className="card-body">
+                <Caveats of={[{ caveats }]} />
+              </div>
+            )}
             <Table
               label="Replicas"
               columns={PARTITION_COLUMNS}
               rows={items}
               rowKey={({ name }) => name}
-              empty={
-                <Empty
-                  icon={onlyLagging ? "check" : "inbox"}
-                  title={onlyLagging ? "All replicas are in sync" : "This node holds no replicas"}
-                />
-              }
+              empty={<NoReplicas onlyLagging={onlyLagging} isPartial={caveats.length > 0} />}
             />
             <Pager next={next} />
           </>

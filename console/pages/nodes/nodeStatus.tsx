@@ -2,19 +2,23 @@
 import type { Directory, Node } from "weir-api";
 
 import { NONE, bytes, count } from "../../text/format";
+import { Figure, caveatsOf } from "../../ui/Figure";
 import { Badge, Meter } from "../../ui/layout";
 import { href } from "../../ui/location";
 import type { Column } from "../../ui/Table";
 
 export function NodeBadges({ node }: { node: Node }): JSX.Element {
   const failed = node.failed_directory_count;
+  const isEmpty = node.replica_count === 0;
   return (
     <>
       {node.state === "active" && <Badge tone="good">Active</Badge>}
       {node.state === "stopping" && <Badge tone="warning">Stopping</Badge>}
       {node.state === "fenced" && <Badge tone="bad">Offline</Badge>}
-      {node.duty === "draining" && <Badge tone="accent">Draining</Badge>}
-      {node.duty === "decommissioning" && <Badge tone="accent">Decommissioning</Badge>}
+      {node.duty === "draining" && <Badge tone="accent">{isEmpty ? "Drained" : "Draining"}</Badge>}
+      {node.duty === "decommissioning" && (
+        <Badge tone="accent">{isEmpty ? "Decommissioned" : "Decommissioning"}</Badge>
+      )}
       {failed > 0 && (
         <Badge tone="bad">
           {count(failed)} failed {failed === 1 ? "directory" : "directories"}
@@ -32,9 +36,12 @@ function usedShare({ total_bytes, free_bytes }: Directory): number {
 // Of the fullest directory, which runs out first. A sum would count a shared file system twice.
 export function DiskUsage({ directories }: { directories: Directory[] }): JSX.Element {
   const [fullest] = directories
-    .filter(({ total_bytes }) => total_bytes !== "0")
+    .filter((each) => each.total_bytes !== "0" && caveatsOf(each, "free_bytes").length === 0)
     .sort((a, b) => usedShare(b) - usedShare(a));
-  if (!fullest) return <>{NONE}</>;
+  if (!fullest) {
+    const unknown = directories.find((each) => each.caveats.length > 0);
+    return unknown ? <Figure of={unknown} field="free_bytes" /> : <>{NONE}</>;
+  }
   const share = usedShare(fullest);
   const tone = share > 0.85 ? "warning" : "accent";
   return (

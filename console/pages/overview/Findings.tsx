@@ -2,12 +2,17 @@
 // What is wrong with the cluster, and what to do about it.
 import type { Finding, GetHealthResponse } from "weir-api";
 
+import type { Query } from "../../api/query";
 import { plural } from "../../text/format";
 import { Badge, Card } from "../../ui/layout";
 import { href } from "../../ui/location";
 
-export function HealthBadge({ health }: { health: GetHealthResponse }): JSX.Element {
-  if (!health.healthy) return <Badge tone="bad">Unhealthy</Badge>;
+// Bad news stays while it cannot be refreshed, and good news does not.
+export function HealthBadge({ query }: { query: Query<GetHealthResponse> }): JSX.Element | null {
+  const { data: health, error } = query;
+  if (health?.healthy === false) return <Badge tone="bad">Unhealthy{error && " (old)"}</Badge>;
+  if (error) return <Badge tone="bad">Health unknown</Badge>;
+  if (!health) return null;
   if (health.findings.length === 0) return <Badge tone="good">Healthy</Badge>;
   return <Badge tone="warning">Healthy, {plural(health.findings.length, "warning")}</Badge>;
 }
@@ -47,7 +52,7 @@ export function Findings({ findings }: { findings: Finding[] }): JSX.Element | n
   if (findings.length === 0) return null;
   return (
     <Card title="Needs attention" flush>
-      <ul className="findings" tabIndex={0} aria-label="Health findings">
+      <ul className="findings" aria-label="Health findings">
         {findings.map((finding, index) => (
           <FindingRow key={`${finding.reason} ${finding.subject} ${index}`} finding={finding} />
         ))}

@@ -126,7 +126,7 @@ export function HistoryCharts({ nodeId }: { nodeId?: number }): JSX.Element {
         {data && <MissingNodes history={data} />}
         <Switch label="Time range" name="range" options={RANGES} value={range} />
       </header>
-      <div className={data && error ? "history-charts stale" : "history-charts"}>
+      <div className="history-charts">
         {data ? (
           <Charts history={data} />
         ) : (

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first page: health, key figures and recent history.
 import { useEffect, useState } from "react";
-import type { GetClusterResponse, ListTopicStatisticsResponse } from "weir-api";
+import type { GetHealthResponse, ListTopicStatisticsResponse } from "weir-api";
 
 import type { ApiError } from "../../api/client";
 import { useQuery } from "../../api/query";
 import type { Query } from "../../api/query";
 import { useSession } from "../../api/session";
 import { NONE, bytes, count } from "../../text/format";
+import { Caveats, Figure } from "../../ui/Figure";
 import { Icon } from "../../ui/Icon";
 import { Page, Stat, Stats } from "../../ui/layout";
 import { href } from "../../ui/location";
 import { Notice, WhyDenied } from "../../ui/states";
+import { hasStaleState } from "../topics/topicFigures";
 import { Addresses } from "./Addresses";
 import { Findings, HealthBadge } from "./Findings";
 import { HistoryCharts } from "./HistoryCharts";
@@ -23,57 +25,66 @@ function useBusiestTopics(): Query<ListTopicStatisticsResponse> {
   return useQuery("Statistics/ListTopicStatistics", request);
 }
 
-function NodeStat({ cluster }: { cluster?: GetClusterResponse }): JSX.Element {
-  if (!cluster) return <Stat label="Nodes online" value={NONE} />;
+function NodeStat({ health }: { health: Query<GetHealthResponse> }): JSX.Element {
+  const cluster = health.data?.cluster;
+  if (!cluster) return <Stat label="Nodes online" value={health.error ? "Unknown" : NONE} />;
   const { active_node_count: online, node_count: all } = cluster;
+  const isOld = health.error !== undefined;
   return (
     <Stat
       label="Nodes online"
-      value={`${count(online)} of ${count(all)}`}
+      value={`${count(online)} of ${count(all)}${isOld ? " (old)" : ""}`}
       tone={online < all ? "bad" : "neutral"}
-      detail={online < all ? `${count(all - online)} offline` : "No node is offline"}
+      detail={online < all ? `${count(all - online)} offline` : !isOld && "No node is offline"}
     />
   );
 }
 
 interface ContentProps {
-  topics?: ListTopicStatisticsResponse;
+  topics: Query<ListTopicStatisticsResponse>;
   // For a user who may describe the cluster.
-  cluster?: GetClusterResponse;
+  health?: Query<GetHealthResponse>;
 }
 
 // The trouble is counted as in the findings above it, which include the internal topics.
-function PartitionStat({ topics, cluster }: ContentProps): JSX.Element {
-  const totals = topics?.totals;
+function PartitionStat({ topics, health }: ContentProps): JSX.Element {
+  const totals = topics.data?.totals;
   if (!totals) return <Stat label="Partitions" value={NONE} />;
-  const stat = { label: "Partitions", value: count(totals.partition_count) };
+  const cluster = health?.data?.cluster;
+  const stat = { label: "Partitions", value: <Figure of={totals} field="partition_count" /> };
   const offline = cluster?.leaderless_partition_count ?? totals.offline_partition_count;
   const lagging =
     cluster?.under_replicated_partition_count ?? totals.under_replicated_partition_count;
   const all = cluster?.partition_count ?? totals.partition_count;
-  const scope = all > totals.partition_count ? ` of ${count(all)} with internal ones` : "";
+  const scope = all > totals.partition_count ? ` of ${count(all)} in the whole cluster` : "";
   if (offline > 0) {
     return <Stat {...stat} tone="bad" detail={`${count(offline)} offline${scope}`} />;
   }
-  if (lagging === 0) return <Stat {...stat} detail="All replicas in sync" />;
-  return <Stat {...stat} tone="warning" detail={`${count(lagging)} under-replicated${scope}`} />;
+  if (lagging > 0) {
+    return <Stat {...stat} tone="warning" detail={`${count(lagging)} under-replicated${scope}`} />;
+  }
+  if (health?.error || topics.error || hasStaleState(totals)) {
+    return <Stat {...stat} detail="Their state is unknown" />;
+  }
+  return <Stat {...stat} detail={cluster ? "All replicas in sync" : "Yours are in sync"} />;
 }
 
 // These count only what the user may describe, and no internal topics.
-function ContentStats({ topics, cluster }: ContentProps): JSX.Element {
+function ContentStats(props: ContentProps): JSX.Element {
   const groups = useQuery("Statistics/ListGroupStatistics", { page_size: 1 }).data;
+  const topics = props.topics.data;
   const totals = topics?.totals;
   return (
     <>
       <Stat
         label="Topics"
-        value={topics ? count(topics.total_size) : NONE}
+        value={topics ? <Figure of={topics} field="total_size" /> : NONE}
         detail={<a href={href(["topics"])}>Browse topics</a>}
       />
-      <PartitionStat topics={topics} cluster={cluster} />
+      <PartitionStat {...props} />
       <Stat
         label="Consumer groups"
-        value={groups ? count(groups.total_size) : NONE}
+        value={groups ? <Figure of={groups} field="total_size" /> : NONE}
         detail={
           groups?.unavailable_coordinator_count ? (
             "Some may be missing"
@@ -84,15 +95,26 @@ function ContentStats({ topics, cluster }: ContentProps): JSX.Element {
       />
       <Stat
         label={totals?.tiered ? "On disk" : "Stored"}
-        value={totals ? bytes(totals.size_bytes) : NONE}
+        value={totals ? <Figure of={totals} field="size_bytes" format={bytes} /> : NONE}
         detail={
-          totals?.tiered
-            ? `${bytes(totals.remote_size_bytes)} in the bucket`
-            : totals && `${bytes(totals.replicated_size_bytes)} with replicas`
+          totals && (
+            <>
+              <Figure
+                of={totals}
+                field={totals.tiered ? "remote_size_bytes" : "replicated_size_bytes"}
+                format={bytes}
+              />
+              {totals.tiered ? " in the bucket" : " with replicas"}
+            </>
+          )
         }
       />
     </>
   );
+}
+
+function TopicCaveats({ topics }: ContentProps): JSX.Element {
+  return <Caveats of={topics.data?.totals ? [topics.data.totals] : []} />;
 }
 
 function Welcome(): JSX.Element | null {
@@ -115,26 +137,28 @@ function Welcome(): JSX.Element | null {
 }
 
 function ClusterOverview({ onDenied }: { onDenied: (error: ApiError) => void }): JSX.Element {
-  const { data: health, error } = useQuery("Cluster/GetHealth", {});
+  const query = useQuery("Cluster/GetHealth", {});
+  const { data: health, error } = query;
   const topics = useBusiestTopics();
   useEffect(() => {
     if (error?.code === "permission_denied") onDenied(error);
   }, [error, onDenied]);
   return (
-    <Page title="Overview" status={health && !error && <HealthBadge health={health} />}>
+    <Page title="Overview" status={<HealthBadge query={query} />}>
       {error && !health && (
         <Notice tone="bad">The health of the cluster is unknown: {error.message}</Notice>
       )}
       {health && <Findings findings={health.findings} />}
       {topics.data?.total_size === 0 && <Welcome />}
       <Stats>
-        <NodeStat cluster={health?.cluster} />
-        <ContentStats topics={topics.data} cluster={health?.cluster} />
+        <NodeStat health={query} />
+        <ContentStats topics={topics} health={query} />
       </Stats>
-      {health && <Addresses />}
+      <TopicCaveats topics={topics} />
+      <Addresses />
       <HistoryCharts />
       <div className="summaries">
-        <NodeSummary activeController={health?.cluster?.active_controller} />
+        <NodeSummary activeController={error ? undefined : health?.cluster?.active_controller} />
         <BusiestTopics topics={topics} />
       </div>
     </Page>
@@ -146,8 +170,10 @@ function RestrictedOverview({ denial }: { denial: ApiError }): JSX.Element {
   return (
     <Page title="Overview" description="The topics and consumer groups that you have access to.">
       <Stats>
-        <ContentStats topics={topics.data} />
+        <ContentStats topics={topics} />
       </Stats>
+      <TopicCaveats topics={topics} />
+      <Addresses />
       <BusiestTopics topics={topics} />
       <Notice tone="neutral">
         Health, nodes and charts need the DESCRIBE permission on the cluster.{" "}

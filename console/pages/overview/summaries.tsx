@@ -4,14 +4,14 @@ import type { ListTopicStatisticsResponse, Node, TopicStatistics } from "weir-ap
 
 import { useQuery } from "../../api/query";
 import type { Query } from "../../api/query";
-import { byteRate } from "../../text/format";
+import { bytes } from "../../text/format";
 import { Card } from "../../ui/layout";
 import { href } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
-import { topicSize } from "../tiering/bucketParts";
 import { DiskUsage, NODE_AND_STATUS } from "../nodes/nodeStatus";
+import { Rate, Size } from "../topics/topicFigures";
 
 export const SUMMARY_ROWS = 5;
 
@@ -46,9 +46,18 @@ export function NodeSummary({ activeController }: { activeController?: number })
 
 const TOPIC_COLUMNS: Column<TopicStatistics>[] = [
   { title: "Topic", cell: ({ topic }) => <a href={href(["topics", topic])}>{topic}</a> },
-  { title: "Produced", isNumeric: true, cell: (topic) => byteRate(topic.in_bytes_per_second) },
-  { title: "Consumed", isNumeric: true, cell: (topic) => byteRate(topic.out_bytes_per_second) },
-  { title: "Size", isNumeric: true, cell: topicSize },
+  { title: "Produced", isNumeric: true, cell: (topic) => <Rate of={topic} flow="in" /> },
+  { title: "Consumed", isNumeric: true, cell: (topic) => <Rate of={topic} flow="out" /> },
+  {
+    title: "Size",
+    isNumeric: true,
+    cell: (topic) => (
+      <>
+        <Size of={topic} />
+        {topic.tiered && ` on disk, ${bytes(topic.remote_size_bytes)} in the bucket`}
+      </>
+    ),
+  },
 ];
 
 export function BusiestTopics(props: { topics: Query<ListTopicStatisticsResponse> }): JSX.Element {

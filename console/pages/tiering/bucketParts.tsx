@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What several pages show of tiered storage.
-import type { BucketUsage, TopicStatistics } from "weir-api";
+import type { BucketUsage } from "weir-api";
 
 import { NONE, bytes, count } from "../../text/format";
 import { Card, Details } from "../../ui/layout";
 import { Notice } from "../../ui/states";
 import type { Column } from "../../ui/Table";
-
-export function topicSize({ size_bytes, remote_size_bytes, tiered }: TopicStatistics): string {
-  const onDisk = bytes(size_bytes);
-  return tiered ? `${onDisk} on disk, ${bytes(remote_size_bytes)} in the bucket` : onDisk;
-}
 
 export const PROBLEM_COLUMN: Column<{ error: string }> = {
   title: "Problem",

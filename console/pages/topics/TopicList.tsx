@@ -1,28 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { TopicStatistics } from "weir-api";
+import type { ListTopicStatisticsResponse, TopicStatistics } from "weir-api";
 
 import { useQuery, useSteady } from "../../api/query";
 import { useSession } from "../../api/session";
-import { NONE, byteRate, bytes, count, plural } from "../../text/format";
+import { NONE, bytes, count, plural } from "../../text/format";
 import { Checkbox, Search } from "../../ui/controls";
+import { Caveats, Figure } from "../../ui/Figure";
 import { Badge, Card, Page } from "../../ui/layout";
 import { href, setParameters, useParameter } from "../../ui/location";
-import { Empty, Loaded, Notice } from "../../ui/states";
+import { Empty, Loaded } from "../../ui/states";
 import { PAGE_SIZE, SkipPager, Table, useSkip } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { CreateTopicButton, CreateTopicDialog } from "./CreateTopicButton";
 import { atMost, useRecordCounts } from "./recordCounts";
+import { Rate, Size, hasStaleState } from "./topicFigures";
 
 export function TopicBadges({ topic }: { topic: TopicStatistics }): JSX.Element {
   const offline = topic.offline_partition_count;
   const underReplicated = topic.under_replicated_partition_count;
+  const isStale = hasStaleState(topic);
   return (
     <>
       {offline > 0 && <Badge tone="bad">{count(offline)} offline</Badge>}
       {underReplicated > 0 && (
         <Badge tone="warning">{count(underReplicated)} under-replicated</Badge>
       )}
-      {offline + underReplicated === 0 && <Badge tone="good">Healthy</Badge>}
+      {isStale && <Badge tone="warning">State unknown</Badge>}
+      {offline + underReplicated === 0 && !isStale && <Badge tone="good">Healthy</Badge>}
       {topic.internal && <Badge>Internal</Badge>}
       {topic.tiered && <Badge>Tiered</Badge>}
       {topic.mirror && <Badge>Mirrored</Badge>}
@@ -30,8 +34,12 @@ export function TopicBadges({ topic }: { topic: TopicStatistics }): JSX.Element 
   );
 }
 
-function Rate({ value }: { value: string }): JSX.Element {
-  return <span className={value === "0" ? "muted" : undefined}>{byteRate(value)}</span>;
+function RateCell({ topic, flow }: { topic: TopicStatistics; flow: "in" | "out" }): JSX.Element {
+  return (
+    <span className={topic[`${flow}_bytes_per_second`] === "0" ? "muted" : undefined}>
+      <Rate of={topic} flow={flow} />
+    </span>
+  );
 }
 
 const COLUMNS: Column<TopicStatistics>[] = [
@@ -55,18 +63,18 @@ const COLUMNS: Column<TopicStatistics>[] = [
     cell: (topic) => count(topic.partition_count),
   },
   { title: "Replication", isNumeric: true, cell: (topic) => topic.replication_factor },
-  { title: "Size", sortBy: "size_bytes", isNumeric: true, cell: (each) => bytes(each.size_bytes) },
+  { title: "Size", sortBy: "size_bytes", isNumeric: true, cell: (each) => <Size of={each} /> },
   {
     title: "Produced",
     sortBy: "in_bytes_per_second",
     isNumeric: true,
-    cell: (topic) => <Rate value={topic.in_bytes_per_second} />,
+    cell: (topic) => <RateCell topic={topic} flow="in" />,
   },
   {
     title: "Consumed",
     sortBy: "out_bytes_per_second",
     isNumeric: true,
-    cell: (topic) => <Rate value={topic.out_bytes_per_second} />,
+    cell: (topic) => <RateCell topic={topic} flow="out" />,
   },
 ];
 
@@ -94,8 +102,12 @@ function withRecords(
   return columns.flatMap((column) => (column.sortBy === "size_bytes" ? [records, column] : column));
 }
 
-function NoTopics({ search, total }: { search: string; total: number }): JSX.Element {
-  if (total > 0) return <Empty title="This page is past the end of the list" />;
+function NoTopics(props: { search: string; list: ListTopicStatisticsResponse }): JSX.Element {
+  const { search, list } = props;
+  if (list.total_size > 0) return <Empty title="This page is past the end of the list" />;
+  if (list.caveats.length > 0) {
+    return <Empty icon="lock" title={`No topic that you may see${search && " matches"}`} />;
+  }
   if (search) {
     return (
       <Empty icon="search" title="No topic matches">
@@ -127,17 +139,12 @@ export function TopicList(): JSX.Element {
   const isCreating = useParameter("create") !== "";
   const isReadOnly = useSession().read_only;
   const totals = query.data?.totals;
-  const unavailable = query.data?.unavailable_nodes ?? [];
   return (
     <Page title="Topics" actions={<CreateTopicButton />}>
       {isCreating && !isReadOnly && (
         <CreateTopicDialog onClose={() => setParameters({ create: "" })} />
       )}
-      {unavailable.length > 0 && (
-        <Notice tone="warning">
-          Sizes and rates leave out nodes that did not respond: {unavailable.join(", ")}.
-        </Notice>
-      )}
+      {totals && <Caveats of={[totals]} />}
       <Card
         flush
         filters={
@@ -154,24 +161,29 @@ export function TopicList(): JSX.Element {
           totals &&
           totals.partition_count > 0 && (
             <span className="muted">
-              {plural(totals.partition_count, "partition")} · {bytes(totals.size_bytes)}
+              <Figure
+                of={totals}
+                field="partition_count"
+                format={(all) => plural(all, "partition")}
+              />{" "}
+              · <Size of={totals} />
               {totals.tiered && ` on disk · ${bytes(totals.remote_size_bytes)} in the bucket`}
             </span>
           )
         }
       >
         <Loaded query={query}>
-          {({ topics, total_size }) => (
+          {(list) => (
             <>
               <Table
                 label="Topics"
                 columns={withRecords(totals?.tiered ? TIERED_COLUMNS : COLUMNS, counts)}
-                rows={topics}
+                rows={list.topics}
                 rowKey={({ topic }) => topic}
                 defaultSort="name"
-                empty={<NoTopics search={search} total={total_size} />}
+                empty={<NoTopics search={search} list={list} />}
               />
-              <SkipPager total={total_size} noun="topic" />
+              <SkipPager total={list.total_size} noun="topic" />
             </>
           )}
         </Loaded>

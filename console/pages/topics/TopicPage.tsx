@@ -2,8 +2,9 @@
 import type { Topic, TopicStatistics } from "weir-api";
 
 import { useLoad, useQuery } from "../../api/query";
-import { NONE, byteRate, bytes, count, idOf, timestamp } from "../../text/format";
+import { bytes, count, idOf, timestamp } from "../../text/format";
 import { ActionButton } from "../../ui/actions";
+import { Caveats } from "../../ui/Figure";
 import { Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Loaded, Notice } from "../../ui/states";
@@ -15,6 +16,7 @@ import { TopicSchemas } from "../schemas/TopicSchemas";
 import { ReplicationDialog } from "./ReplicationDialog";
 import { atMost, countRecords } from "./recordCounts";
 import { AddPartitionsDialog, DeleteTopicDialog } from "./topicActions";
+import { Rate, Size } from "./topicFigures";
 import { TopicBadges, TopicList } from "./TopicList";
 import { TopicPartitions } from "./TopicPartitions";
 import { TopicSettings } from "./TopicSettings";
@@ -45,11 +47,11 @@ function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
       <Stat label="Records" value={atMost(records.data)} detail="Counted by offsets" />
       <Stat
         label={figures?.tiered ? "On disk" : "Size"}
-        value={figures ? bytes(figures.size_bytes) : NONE}
+        value={<Size of={figures} />}
         detail={figures?.tiered && `${bytes(figures.remote_size_bytes)} in the bucket`}
       />
-      <Stat label="Produced" value={figures ? byteRate(figures.in_bytes_per_second) : NONE} />
-      <Stat label="Consumed" value={figures ? byteRate(figures.out_bytes_per_second) : NONE} />
+      <Stat label="Produced" value={<Rate of={figures} flow="in" />} />
+      <Stat label="Consumed" value={<Rate of={figures} flow="out" />} />
     </Stats>
   );
 }
@@ -119,6 +121,7 @@ function TopicPage({ name }: { name: string }): JSX.Element {
             <>
               {figures?.mirror && <MirrorNotice mirror={figures.mirror} topic={name} />}
               <KeyFigures topic={topic} figures={figures} />
+              {figures && <Caveats of={[figures]} />}
               <TopicTabs key={topic.topic_id} topic={topic} figures={figures} />
             </>
           )

@@ -4,7 +4,7 @@ import "./topics.css";
 import type { Partition, PartitionOffsets, Topic, TopicStatistics } from "weir-api";
 
 import { useQuery, useSteady } from "../../api/query";
-import { byteRate, bytes, count, idOf } from "../../text/format";
+import { count, idOf } from "../../text/format";
 import { Card } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Loaded } from "../../ui/states";
@@ -13,6 +13,7 @@ import type { Column } from "../../ui/Table";
 import { REPLICA_COLUMNS } from "../nodes/replicas";
 import { ReassignButton } from "./ReassignButton";
 import { atMost, recordsIn } from "./recordCounts";
+import { Rate, Size } from "./topicFigures";
 
 interface PartitionsProps {
   topic: Topic;
@@ -53,12 +54,12 @@ function PartitionTable(props: PartitionsProps & { partitions: Partition[] }): J
     {
       title: figures?.tiered ? "On disk" : "Size",
       isNumeric: true,
-      cell: ({ partition }) => bytes(figures?.partitions[partition]?.size_bytes ?? -1),
+      cell: ({ partition }) => <Size of={figures?.partitions[partition]} />,
     },
     {
       title: "Produced",
       isNumeric: true,
-      cell: ({ partition }) => byteRate(figures?.partitions[partition]?.in_bytes_per_second ?? -1),
+      cell: ({ partition }) => <Rate of={figures?.partitions[partition]} flow="in" />,
     },
     { title: "Actions", isNumeric: true, cell: (row) => <ReassignButton partition={row} /> },
   ];
