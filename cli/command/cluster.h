@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -65,6 +66,8 @@ struct Cluster {
   client::Routing::Patience patience;
   client::Routing routing;
   client::Admin admin;
+  // The topic that was located last. Calls to its leaders try these first.
+  std::optional<weir::log::v1::LocateResponse::Topic> located;
 };
 
 // The cluster that the options, the environment and the profiles choose.

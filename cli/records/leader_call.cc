@@ -21,10 +21,11 @@ bool IsWorthAnother(const client::Failure& failure) {
 }
 
 // A node knows the topic by its id alone.
-client::Failure Named(client::Failure failure, const LocateResponse::Topic& topic) {
-  const std::string id = IdText(topic.topic_id());
+client::Failure Named(client::Failure failure, const std::string& topic_id,
+                      const std::string& topic) {
+  const std::string id = IdText(topic_id);
   const size_t at = id.empty() ? std::string::npos : failure.message.find(id);
-  if (at != std::string::npos) failure.message.replace(at, id.size(), topic.name());
+  if (at != std::string::npos) failure.message.replace(at, id.size(), topic);
   return failure;
 }
 
@@ -32,6 +33,37 @@ client::Failure NoLeader(const std::string& topic, int32_t partition) {
   return {.code = host::StatusCode::kUnavailable,
           .reason = "LEADER_NOT_AVAILABLE",
           .message = "there is no leader for " + topic + "/" + std::to_string(partition) + " now"};
+}
+
+// A topic's partitions are listed in the order of their indexes.
+bool HasPartition(const LocateResponse::Topic& topic, int32_t partition) {
+  return partition >= 0 && partition < topic.partitions_size();
+}
+
+struct Leadership {
+  std::string topic_id;
+  NodeId leader;
+};
+
+Leadership LeadershipIn(const LocateResponse::Topic& topic, int32_t partition) {
+  return {topic.topic_id(), NodeId(topic.partitions(partition).leader())};
+}
+
+// Locating costs as much as the topic has partitions, so only a retry does it again.
+host::Task<client::Outcome<Leadership>> FindLeader(Cluster& cluster, std::string topic,
+                                                   int32_t partition, bool is_retry) {
+  const auto& known = cluster.located;
+  if (!is_retry && known && known->name() == topic && HasPartition(*known, partition)) {
+    co_return LeadershipIn(*known, partition);
+  }
+  const auto located = co_await LocateTopic(cluster, topic);
+  if (!located) co_return std::unexpected(located.error());
+  if (HasPartition(*located, partition)) co_return LeadershipIn(*located, partition);
+  co_return std::unexpected(client::Failure{
+      .code = host::StatusCode::kNotFound,
+      .reason = "UNKNOWN_TOPIC_OR_PARTITION",
+      .message =
+          client::NoPartition(client::RouteOf(*located), PartitionIndex(partition)).message});
 }
 
 }  // namespace
@@ -50,6 +82,7 @@ host::Task<client::Outcome<LocateResponse::Topic>> LocateTopic(Cluster& cluster,
                                               .reason = "UNKNOWN_TOPIC_OR_PARTITION",
                                               .message = "there is no topic '" + topic + "'"});
   }
+  cluster.located = located->topics(0);
   co_return located->topics(0);
 }
 
@@ -59,27 +92,16 @@ host::Task<client::Outcome<Bytes>> CallLeader(Cluster& cluster, std::string topi
   const Instant deadline = cluster.host.clock.Now() + cluster.patience.overall;
   // The last that a leader said: more than that a wait has ended.
   std::optional<client::Failure> heard;
-  while (true) {
-    auto located = co_await LocateTopic(cluster, topic);
+  for (bool is_retry = false;; is_retry = true) {
+    const auto located = co_await FindLeader(cluster, topic, partition, is_retry);
     if (!located) {
       const bool says_less = heard && located.error().is_transient();
       co_return std::unexpected(says_less ? *heard : located.error());
     }
-    std::optional<NodeId> leader;
-    for (const auto& each : located->partitions()) {
-      if (each.partition() == partition) leader = NodeId(each.leader());
-    }
-    if (!leader) {
-      co_return std::unexpected(client::Failure{
-          .code = host::StatusCode::kNotFound,
-          .reason = "UNKNOWN_TOPIC_OR_PARTITION",
-          .message =
-              client::NoPartition(client::RouteOf(*located), PartitionIndex(partition)).message});
-    }
     client::Failure failure = NoLeader(topic, partition);
-    if (auto endpoint = cluster.routing.EndpointOf(*leader)) {
+    if (auto endpoint = cluster.routing.EndpointOf(located->leader)) {
       weir::log::v1::OffsetsRequest whose;
-      whose.set_topic_id(located->topic_id());
+      whose.set_topic_id(located->topic_id);
       whose.set_partition(partition);
       Pieces pieces = {Bytes::FromString(whose.SerializeAsString()), request};
       std::optional<client::Failure> failed;
@@ -92,8 +114,8 @@ host::Task<client::Outcome<Bytes>> CallLeader(Cluster& cluster, std::string topi
             });
       });
       if (!failed) co_return std::move(answer);
-      failure = Named(std::move(*failed), *located);
-      failure.message = "node " + std::to_string(leader->value()) + ": " + failure.message;
+      failure = Named(std::move(*failed), located->topic_id, topic);
+      failure.message = "node " + std::to_string(located->leader.value()) + ": " + failure.message;
     }
     if (!failure.is_silence() || !heard) heard = failure;
     const Instant next = cluster.host.clock.Now() + kLookAgain;
