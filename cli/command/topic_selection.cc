@@ -27,6 +27,11 @@ bool IsTopicPattern(const std::string& word) {
   return word.find_first_of("*?") != std::string::npos;
 }
 
+bool MatchesPattern(const std::string& pattern, const std::string& topic) {
+  return pattern.starts_with('_') == topic.starts_with('_') &&
+         fnmatch(pattern.c_str(), topic.c_str(), 0) == 0;
+}
+
 void AddRowsOf(const std::string& topic, const Json& printed, Json& all) {
   if (printed.is_array()) {
     for (const Json& each : printed) AddRowsOf(topic, each, all);
@@ -38,11 +43,16 @@ void AddRowsOf(const std::string& topic, const Json& printed, Json& all) {
 
 }  // namespace
 
-bool MatchesTopic(const std::vector<std::string>& words, const std::string& topic) {
-  return std::ranges::any_of(TopicWordsIn(words), [&](const std::string& word) {
-    return word.starts_with('_') == topic.starts_with('_') &&
-           fnmatch(word.c_str(), topic.c_str(), 0) == 0;
-  });
+TopicMatcher::TopicMatcher(const std::vector<std::string>& words) {
+  for (const std::string& word : TopicWordsIn(words)) {
+    (word.find_first_of("*?[\\") == std::string::npos ? names_ : patterns_).insert(word);
+  }
+}
+
+bool TopicMatcher::Matches(const std::string& topic) const {
+  return names_.contains(topic) || std::ranges::any_of(patterns_, [&](const std::string& pattern) {
+           return MatchesPattern(pattern, topic);
+         });
 }
 
 host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& cluster,
@@ -62,12 +72,15 @@ host::Task<client::Outcome<std::vector<std::string>>> SelectTopics(Cluster& clus
   if (!listed) co_return std::unexpected(listed.error());
   std::vector<std::string> topics;
   for (const std::string& word : words) {
+    if (!IsTopicPattern(word)) {
+      topics.push_back(word);
+      continue;
+    }
     const size_t before = topics.size();
-    if (!IsTopicPattern(word)) topics.push_back(word);
     for (const auto& each : listed->topics()) {
       std::string name = each.name().substr(each.name().find('/') + 1);
       if (use == TopicUse::kChange && name.starts_with("__")) continue;
-      if (MatchesTopic({word}, name)) topics.push_back(std::move(name));
+      if (MatchesPattern(word, name)) topics.push_back(std::move(name));
     }
     if (topics.size() == before)
       co_return std::unexpected(

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,15 @@ inline constexpr char kTopicsHelp[] = "Topics, or patterns such as 'orders-*'";
 inline constexpr char kTopicListHelp[] =
     "A topic, a pattern such as 'orders-*', or several with commas";
 
-bool MatchesTopic(const std::vector<std::string>& words, const std::string& topic);
+class TopicMatcher {
+ public:
+  explicit TopicMatcher(const std::vector<std::string>& words);
+  bool Matches(const std::string& topic) const;
+
+ private:
+  std::set<std::string> names_;
+  std::set<std::string> patterns_;
+};
 
 enum class TopicUse : uint8_t { kRead, kChange };
 

@@ -61,10 +61,9 @@ host::Task<client::Outcome<int>> CountMoving(Cluster& cluster, std::vector<MoveW
       topic = co_await Ask<admin::GetTopicResponse>(cluster, "Topics/GetTopic", request);
       if (!topic) co_return std::unexpected(topic.error());
     }
-    for (const auto& each : topic->partitions()) {
-      bool is_moving = !each.adding().empty() || !each.removing().empty();
-      moving += each.partition() == move.partition.partition && is_moving ? 1 : 0;
-    }
+    if (move.partition.partition >= topic->partitions_size()) continue;
+    const admin::Partition& partition = topic->partitions(move.partition.partition);
+    moving += partition.adding().empty() && partition.removing().empty() ? 0 : 1;
   }
   co_return moving;
 }

@@ -43,15 +43,18 @@ void Set(admin::UpdateConfigsRequest& request, const std::string& key, const std
 
 host::Task<client::Outcome<std::map<std::string, Lists>>> ListsOf(Cluster& cluster,
                                                                   std::vector<MoveWord> moves) {
+  std::map<std::string, std::vector<MoveWord>> by_topic;
+  for (const MoveWord& move : moves) by_topic[move.partition.topic].push_back(move);
   std::map<std::string, Lists> lists;
-  for (const MoveWord& move : moves) {
+  for (const auto& [name, its_moves] : by_topic) {
     admin::GetTopicRequest request;
-    request.set_name("topics/" + move.partition.topic);
+    request.set_name("topics/" + name);
     auto topic = co_await Ask<admin::GetTopicResponse>(cluster, "Topics/GetTopic", request);
     if (!topic) co_return std::unexpected(topic.error());
-    Lists& of_topic = lists[move.partition.topic];
-    for (const auto& partition : topic->partitions()) {
-      if (partition.partition() != move.partition.partition) continue;
+    Lists& of_topic = lists[name];
+    for (const MoveWord& move : its_moves) {
+      if (move.partition.partition >= topic->partitions_size()) continue;
+      const admin::Partition& partition = topic->partitions(move.partition.partition);
       for (int32_t node : partition.replicas()) Add(of_topic.leaders, partition.partition(), node);
       for (int32_t node : move.nodes) {
         if (std::ranges::count(partition.replicas(), node) > 0) continue;

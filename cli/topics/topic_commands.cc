@@ -130,9 +130,10 @@ host::Task<int> List(Cluster& cluster, Common common, std::vector<std::string> p
   auto answer =
       co_await AskAllPages<admin::ListTopicsResponse>(cluster, "Topics/ListTopics", request);
   if (!answer) co_return Complain(answer.error());
+  const TopicMatcher matcher(patterns);
   for (const auto& topic : answer->topics()) {
     const std::string name = topic.name().substr(std::string("topics/").size());
-    if (!patterns.empty() && !MatchesTopic(patterns, name)) continue;
+    if (!patterns.empty() && !matcher.Matches(name)) continue;
     listing.Add({name, topic.partition_count(), topic.replication_factor(),
                  IdText(topic.topic_id()), FormatMoment({topic.created_at_ms()})});
   }
