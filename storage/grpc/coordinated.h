@@ -12,6 +12,7 @@
 #include "common/host/task.h"
 #include "common/security/acl.h"
 #include "proto/admin/coordinators.pb.h"
+#include "storage/coordinator/core/id_range.h"
 #include "storage/grpc/coordination_service.h"
 
 namespace weir::grpc_edge {
@@ -27,6 +28,13 @@ struct Collection {
   }
   std::string IdIn(std::string_view name) const {
     return std::string(name.starts_with(prefix) ? name.substr(prefix.size()) : name);
+  }
+  // The ids that the requested page can have.
+  template <class Request>
+  coordinator::IdRange RangeOf(const Request& request) const {
+    const std::string& token = request.page_token();
+    return {token.starts_with(prefix) ? IdIn(token) : "",
+            static_cast<size_t>(api::PageSizeOf(request))};
   }
   PartitionId PartitionIn(const metadata::Image& image, int32_t index) const {
     return coordinator::TopicPartition{topic, index}.IdIn(image).value_or(PartitionId());

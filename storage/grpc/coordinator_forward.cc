@@ -56,26 +56,49 @@ auto* ItemsOf(v1::ListTransactionsResponse& response) { return response.mutable_
 // Shows an item of a listing, by its name.
 using Shows = std::function<bool(const std::string& name)>;
 
-// A page of one coordinator partition. It reads on past hidden items, whose names must not reach
-// the client as a page token.
-template <class Response, class Request>
-host::Task<Answer<Response>> ListShown(Peers* peers, NodeId leader,
-                                       rpc::Method<Request, Response> method, Request request,
-                                       Shows shows) {
+// Where the listing of one coordinator partition continues.
+template <class Request>
+struct PartitionCursor {
+  NodeId leader;
+  Request request;
+  bool is_at_end = false;
+};
+
+// Ids spread evenly, so each partition is first asked for little more than its share of the page.
+// One that may have more for it is asked again. That also reads on past hidden items, whose names
+// must not reach the client as a page token.
+template <class Request, class Response>
+host::Task<Answer<Response>> MergePage(Peers* peers, rpc::Method<Request, Response> method,
+                                       Request request,
+                                       std::vector<PartitionCursor<Request>> cursors, Shows shows) {
   const int wanted = PageSizeOf(request);
-  Response shown;
-  while (true) {
-    auto page = co_await peers->Ask(leader, method, request);
-    if (!page) co_return page;
-    auto& items = *ItemsOf(*page);
-    const bool is_last = items.size() < PageSizeOf(request);
-    if (!is_last) request.set_page_token(items.rbegin()->name());
-    for (auto& item : items) {
-      if (shows(item.name())) *ItemsOf(shown)->Add() = std::move(item);
-    }
-    if (is_last || ItemsOf(shown)->size() >= wanted) co_return shown;
-    request.set_page_size(kPageSizeMax);
+  for (auto& cursor : cursors) {
+    cursor.request.set_page_size(
+        std::min(wanted, (2 * wanted / static_cast<int>(cursors.size())) + 10));
   }
+  Response page;
+  while (!cursors.empty()) {
+    std::vector<host::Task<Answer<Response>>> calls;
+    for (const auto& each : cursors) calls.push_back(peers->Ask(each.leader, method, each.request));
+    auto answers = co_await host::All(std::move(calls));
+    for (size_t i = 0; i < cursors.size(); ++i) {
+      if (!answers[i]) co_return answers[i];
+      auto& items = *ItemsOf(*answers[i]);
+      Request& next = cursors[i].request;
+      cursors[i].is_at_end = items.size() < next.page_size();
+      if (!items.empty()) next.set_page_token(items.rbegin()->name());
+      next.set_page_size(std::min(4 * next.page_size(), kPageSizeMax));
+      for (auto& item : items) {
+        if (shows(item.name())) *ItemsOf(page)->Add() = std::move(item);
+      }
+    }
+    page.set_next_page_token(CutToPage(request, ItemsOf(page)));
+    const std::string& last = page.next_page_token();
+    std::erase_if(cursors, [&](const auto& each) {
+      return each.is_at_end || (!last.empty() && each.request.page_token() >= last);
+    });
+  }
+  co_return page;
 }
 
 template <class Request, class Response>
@@ -103,27 +126,21 @@ host::Task<Answer<Response>> List(Listing<Request, Response> listing, host::Call
     return shows_all ||
            access::MayDescribe(*listing.access, caller, {kOf.resource_type, kOf.IdIn(name)});
   };
-  std::vector<host::Task<Answer<Response>>> parts;
+  std::vector<PartitionCursor<Request>> cursors;
   Request part = request;
   int32_t next = 0;
   for (NodeId leader : LeadersOf(peers->image(), kOf)) {
     part.set_partition(next++);
     if (request.has_partition() && request.partition() != part.partition()) continue;
-    parts.push_back(ListShown<Response>(peers, leader, method, part, shows));
+    cursors.push_back({.leader = leader, .request = part});
   }
-  Response all;
-  const auto answers = co_await host::All(std::move(parts));
-  for (const Answer<Response>& answer : answers) {
-    if (!answer) co_return answer;
-    all.MergeFrom(*answer);
-  }
-  if (!shows_all) {
+  auto page = co_await MergePage(peers, method, request, std::move(cursors), shows);
+  if (page && !shows_all) {
     // In the mode that only logs, this records a caller who would see nothing.
     access::ListingFilter filter(*listing.access, caller, method, kDescribe, kOf.resource_type);
-    for (const auto& item : *ItemsOf(all)) filter.Shows(kOf.IdIn(item.name()));
+    for (const auto& item : *ItemsOf(*page)) filter.Shows(kOf.IdIn(item.name()));
   }
-  all.set_next_page_token(CutToPage(request, ItemsOf(all)));
-  co_return all;
+  co_return page;
 }
 
 template <const Collection& kOf, class Request, class Response>

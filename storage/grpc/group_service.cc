@@ -123,7 +123,7 @@ void Put(const group::Description::Member& member, v1::Group::Member* out) {
 
 host::Task<Answer<v1::ListGroupsResponse>> List(Coordination with, v1::ListGroupsRequest request) {
   const PartitionId home = kGroups.PartitionIn(with.desk->image(), request.partition());
-  const auto all = co_await AskAt(with, home, "", group::List{});
+  const auto all = co_await AskAt(with, home, "", group::List{kGroups.RangeOf(request)});
   if (!all) co_return std::unexpected(all.error());
   v1::ListGroupsResponse response;
   for (const auto& each : *all) *response.add_groups() = GroupOf(each, with.peers->self());

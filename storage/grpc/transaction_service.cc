@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // weir.admin.v1.Transactions, for the transactional ids that this node coordinates.
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include "common/base/concat.h"
@@ -41,8 +42,10 @@ host::Task<Answer<v1::ListTransactionsResponse>> List(Coordination with,
   const auto all = co_await AskAt(with, home, "", txn::List{});
   if (!all) co_return std::unexpected(all.error());
   v1::ListTransactionsResponse response;
-  for (const auto& [id, its] : *all) {
-    *response.add_transactions() = TransactionOf(id, its, with);
+  std::set<std::string> ids;
+  kTransactions.RangeOf(request).Select(*all, ids);
+  for (const std::string& id : ids) {
+    *response.add_transactions() = TransactionOf(id, *all->Find(id), with);
   }
   CutToPage(request, response.mutable_transactions());
   co_return response;

@@ -588,6 +588,36 @@ TEST_F(CoordinatorsTest, AnOperatorMovesListsAndDeletesGroups) {
   EXPECT_EQ(WhyNot("Groups/GetGroup", named), "GROUP_ID_NOT_FOUND");
 }
 
+TEST_F(CoordinatorsTest, PagesOfGroupsAreFullAndInOrderAlsoIfOnePartitionHasMostOfThem) {
+  v1::SeekGroupRequest seek;
+  seek.add_topics("orders");
+  seek.set_offset(0);
+  // "Aa" and "BB" have the same hash, so all 64 sequences of six have the same coordinator.
+  std::set<std::string> names = {"groups/0", "groups/AaB", "groups/B", "groups/z"};
+  for (unsigned bits = 0; bits < 64; ++bits) {
+    std::string name = "groups/";
+    for (unsigned bit = 0; bit < 6; ++bit) name += (bits >> bit & 1U) != 0 ? "Aa" : "BB";
+    names.insert(name);
+  }
+  for (const std::string& name : names) {
+    seek.set_name(name);
+    ASSERT_TRUE(Admin<v1::SeekGroupResponse>("Groups/SeekGroup", seek));
+  }
+  for (const int size : {1, 17, 40, 100}) {
+    v1::ListGroupsRequest list;
+    list.set_page_size(size);
+    std::vector<std::string> listed;
+    do {
+      const auto page = Admin<v1::ListGroupsResponse>("Groups/ListGroups", list).value();
+      EXPECT_EQ(page.groups_size(),
+                std::min<int64_t>(size, std::ssize(names) - std::ssize(listed)));
+      for (const v1::Group& each : page.groups()) listed.push_back(each.name());
+      list.set_page_token(page.next_page_token());
+    } while (!list.page_token().empty());
+    EXPECT_EQ(listed, std::vector(names.begin(), names.end())) << size;
+  }
+}
+
 TEST_F(CoordinatorsTest, AnOperatorDeletesOffsetsUnlessAMemberSubscribesToTheirTopic) {
   const std::string method = "Groups/DeleteGroupOffsets";
   v1::DeleteGroupOffsetsRequest request;

@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "storage/coordinator/core/id_range.h"
 #include "storage/coordinator/core/mirrored_offsets.h"
 #include "storage/coordinator/core/turn.h"
 #include "storage/coordinator/group/state.h"
@@ -150,9 +151,10 @@ struct Summary {
   std::string protocol_type;
   size_t member_count = 0;
 };
-// All groups of the partition.
+// The groups of the partition: at least those in the range.
 struct List {
   using Outcome = std::vector<Summary>;
+  IdRange range;
 };
 
 struct Description : Summary {

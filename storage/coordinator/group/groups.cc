@@ -46,18 +46,14 @@ auto SubscribedTopics(Turn& turn, Group& group) {
   return std::visit([&](auto& kind) { return kind.SubscribedTopics(turn); }, group);
 }
 
-std::set<std::string> IdsIn(const State& state) {
+std::set<std::string> IdsIn(const State& state, const IdRange& range = {}) {
   std::set<std::string> ids;
-  for (const auto& [id, generation] : state.classic) ids.insert(id);
-  for (const auto& [id, consumers] : state.consumers) ids.insert(id);
-  for (const auto& [id, group] : state.shares) {
-    if (group.exists()) ids.insert(id);
-  }
-  for (const auto& [id, group] : state.streams) ids.insert(id);
-  for (const auto& [id, offsets] : state.offsets) ids.insert(id);
-  for (const auto& [producer, groups] : state.pending) {
-    for (const auto& [id, offsets] : groups) ids.insert(id);
-  }
+  range.Select(state.classic, ids);
+  range.Select(state.consumers, ids);
+  range.Select(state.shares, [](const auto& group) { return group.exists(); }, ids);
+  range.Select(state.streams, ids);
+  range.Select(state.offsets, ids);
+  for (const auto& [producer, groups] : state.pending) range.Select(groups, ids);
   return ids;
 }
 
@@ -416,16 +412,16 @@ Answer<void> Groups::Run(const Case& at, const Describe&) {
   return Reply(at, std::visit([&](const auto& kind) { return kind.Describe(at.turn); }, at.group));
 }
 
-Answer<void> Groups::Run(const Case& at, const List&) const {
-  std::set<std::string> idle = IdsIn(at.turn.state());
+Answer<void> Groups::Run(const Case& at, const List& list) const {
+  const auto is_active = [](const std::unique_ptr<Group>& group) { return !IsIdle(*group); };
+  std::set<std::string> ids = IdsIn(at.turn.state(), list.range);
+  list.range.Select(awake_, is_active, ids);
   std::vector<Summary> all;
-  for (const auto& [id, group] : awake_) {
-    if (IsIdle(*group)) continue;
-    idle.erase(id);
-    all.push_back(SummaryOf(at.turn, *group));
-  }
-  for (const std::string& id : idle) {
-    all.push_back(SummaryOf(at.turn, Restored(at.turn.state(), at.turn, id)));
+  for (const std::string& id : ids) {
+    const auto awake = awake_.find(id);
+    all.push_back(awake != awake_.end() && is_active(awake->second)
+                      ? SummaryOf(at.turn, *awake->second)
+                      : SummaryOf(at.turn, Restored(at.turn.state(), at.turn, id)));
   }
   return Reply(at, std::move(all));
 }

@@ -73,7 +73,7 @@ class Groups {
   static Answer<void> Run(const Case& at, const EndTransaction& end);
   static Answer<void> Run(const Case& at, const Delete&);
   static Answer<void> Run(const Case& at, const Describe&);
-  Answer<void> Run(const Case& at, const List&) const;
+  Answer<void> Run(const Case& at, const List& list) const;
   static Answer<void> Run(const Case& at, const share::Command auto& command);
   static Answer<void> Run(const Case& at, const streams::Heartbeat& heartbeat);
   static Answer<void> Run(const Case& at, const streams::Describe&);
