@@ -117,10 +117,18 @@ void List(const quorum::LogEntry& entry, Format format, std::ostream& out) {
   }
 }
 
+IndexedSnapshot::IndexedSnapshot(quorum::StoredSnapshot snapshot)
+    : stored(std::move(snapshot)), records(metadata::RecordsIn(stored.state.view())) {}
+
 std::optional<PartEnd> List(const quorum::StoredSnapshot& snapshot, const Part& part, Format format,
                             std::ostream& out) {
+  return List(IndexedSnapshot(snapshot), part, format, out);
+}
+
+std::optional<PartEnd> List(const IndexedSnapshot& indexed, const Part& part, Format format,
+                            std::ostream& out) {
+  const auto& [snapshot, records] = indexed;
   const bool is_json = format == Format::kJson;
-  const auto records = metadata::RecordsIn(snapshot.state.view());
   if (is_json || !records || part.from == 0) Begin(snapshot, format, out);
   if (!records) {
     out << (is_json ? "}\n" : ": no weir.metadata.v1.Snapshot\n");

@@ -8,6 +8,8 @@
 #include <limits>
 #include <optional>
 #include <ostream>
+#include <string_view>
+#include <vector>
 
 #include "controller/quorum/quorum_log.h"
 
@@ -32,10 +34,21 @@ struct PartEnd {
   size_t records = 0;
 };
 
+// A snapshot and where its records are, so that they are searched once for all of its parts.
+struct IndexedSnapshot {
+  explicit IndexedSnapshot(quorum::StoredSnapshot snapshot);
+
+  quorum::StoredSnapshot stored;
+  // They point into `stored`. Nothing if its state is no weir.metadata.v1.Snapshot.
+  std::optional<std::vector<std::string_view>> records;
+};
+
 // As text, what the snapshot is comes before its first record; as JSON, a part is one object, which
 // says it too. Nothing where the state is no weir.metadata.v1.Snapshot; what is known of it is
 // listed all the same.
 std::optional<PartEnd> List(const quorum::StoredSnapshot& snapshot, const Part& part, Format format,
+                            std::ostream& out);
+std::optional<PartEnd> List(const IndexedSnapshot& indexed, const Part& part, Format format,
                             std::ostream& out);
 
 }  // namespace weir::inspect

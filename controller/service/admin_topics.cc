@@ -52,9 +52,13 @@ UsedTopics UsedTopicsOf(const Image& image) {
     for (const std::string_view topic : topics)
       used[topic].set_route_count(used[topic].route_count() + 1);
   }
-  for (const auto& [setting, value] : image.configs) {
-    if (setting.key.ends_with(metadata::kDeadLetterTopicKey))
-      used[metadata::Trimmed(value)].set_gets_dead_letters(true);
+  // Each page does this, so it passes over the topics' own settings.
+  for (const auto scope : {metadata::ConfigScope::kCluster, metadata::ConfigScope::kGroup}) {
+    auto at = image.configs.LowerBound({scope, "", ""});
+    for (; at != image.configs.end() && at->first.scope == scope; ++at) {
+      if (at->first.key.ends_with(metadata::kDeadLetterTopicKey))
+        used[metadata::Trimmed(at->second)].set_gets_dead_letters(true);
+    }
   }
   return used;
 }

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "controller/inspect/listing.h"
 #include "controller/service/names.h"
 
 namespace weir::service {
@@ -122,7 +121,7 @@ struct PrintedPart {
   std::optional<inspect::PartEnd> end;
 };
 
-PrintedPart Printed(const quorum::StoredSnapshot& snapshot, const inspect::Part& part,
+PrintedPart Printed(const inspect::IndexedSnapshot& snapshot, const inspect::Part& part,
                     inspect::Format format) {
   std::ostringstream out;
   auto end = inspect::List(snapshot, part, format, out);
@@ -174,12 +173,12 @@ host::Task<Answer<InspectSnapshotResponse>> QuorumPages::Print(quorum::Quorum& q
   auto snapshot = co_await Hold(quorum, place->snapshot);
   if (!snapshot) co_return std::unexpected(snapshot.error());
 
-  const LogIndex last = snapshot->last.index;
+  const LogIndex last = (*snapshot)->stored.last.index;
   const inspect::Part part{
       .from = place->record, .records_max = page->size, .bytes_max = kPageBytes};
   PrintedPart printed = co_await host::Computed(
       host_.work, [snapshot = *std::move(snapshot), part, format = FormatOf(request.json())] {
-        return Printed(snapshot, part, format);
+        return Printed(*snapshot, part, format);
       });
   InspectSnapshotResponse response;
   response.set_metadata_index(last.value());
@@ -191,18 +190,21 @@ host::Task<Answer<InspectSnapshotResponse>> QuorumPages::Print(quorum::Quorum& q
   co_return response;
 }
 
-host::Task<Answer<quorum::StoredSnapshot>> QuorumPages::Hold(quorum::Quorum& quorum,
-                                                             std::optional<LogIndex> wanted) {
+host::Task<Answer<QuorumPages::HeldSnapshot>> QuorumPages::Hold(quorum::Quorum& quorum,
+                                                                std::optional<LogIndex> wanted) {
   const LogIndex newest = quorum.Describe().snapshot;
-  bool is_held = held_ && held_->last.index == wanted.value_or(newest);
+  bool is_held = held_ && held_->stored.last.index == wanted.value_or(newest);
   // The disk has the newest alone.
   if (!is_held && wanted.value_or(newest) == newest) {
     auto read = co_await host::Await<Result<std::optional<quorum::StoredSnapshot>>>(
         [&](auto done) { quorum.ReadSnapshot(std::move(done)); });
     if (!read) co_return Unread(read.error());
-    held_ = *std::move(read);
+    auto index = [stored = *std::move(read)]() -> HeldSnapshot {
+      return stored ? std::make_shared<inspect::IndexedSnapshot>(*stored) : nullptr;
+    };
+    held_ = co_await host::Computed(host_.work, std::move(index));
   }
-  if (wanted && (!held_ || held_->last.index != *wanted)) {
+  if (wanted && (!held_ || held_->stored.last.index != *wanted)) {
     co_return Refuse(ErrorCode::kSnapshotNotFound,
                      "the snapshot up to entry " + Text(*wanted) +
                          " is not here: a newer one has taken its place, or another controller is "
@@ -210,7 +212,7 @@ host::Task<Answer<quorum::StoredSnapshot>> QuorumPages::Hold(quorum::Quorum& quo
   }
   if (!held_) co_return Refuse(ErrorCode::kSnapshotNotFound, "there is no snapshot yet");
   unused_.Set(host_.clock.Now() + kHeldFor);
-  co_return *held_;
+  co_return held_;
 }
 
 }  // namespace weir::service

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <deque>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -13,6 +14,7 @@
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
+#include "controller/inspect/listing.h"
 #include "controller/quorum/quorum.h"
 #include "proto/admin/admin.pb.h"
 
@@ -31,6 +33,8 @@ class QuorumPages {
   }
 
  private:
+  using HeldSnapshot = std::shared_ptr<const inspect::IndexedSnapshot>;
+
   template <class Request, class Response>
   host::Task<void> Answered(quorum::Quorum& quorum, Request request,
                             edge::Respond<Response> respond) {
@@ -43,14 +47,13 @@ class QuorumPages {
   host::Task<Answer<admin::v1::InspectSnapshotResponse>> Print(
       quorum::Quorum& quorum, admin::v1::InspectSnapshotRequest request);
   // The snapshot that ends with `wanted`, or the newest; from then on it is held for a while.
-  host::Task<Answer<quorum::StoredSnapshot>> Hold(quorum::Quorum& quorum,
-                                                  std::optional<LogIndex> wanted);
+  host::Task<Answer<HeldSnapshot>> Hold(quorum::Quorum& quorum, std::optional<LogIndex> wanted);
 
   host::Host host_;
   // Who waits; each begins when the one before has its answer.
   std::deque<host::Task<void>> line_;
   bool is_serving_ = false;
-  std::optional<quorum::StoredSnapshot> held_;
+  HeldSnapshot held_;
   host::DeadlineTimer unused_;
 };
 

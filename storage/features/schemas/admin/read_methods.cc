@@ -33,12 +33,17 @@ Call<Response> ListShown(Registry* registry, const SubjectAccess* access, Operat
       request.page_size() == 0 ? kPageSizeDefault : std::min(request.page_size(), kPageSizeMax);
   if (size > 0) request.set_page_size(std::min(size + 1, kListedPerTurn));
   Response shown;
-  for (size_t bytes = 0;; request.set_page_size(kListedPerTurn)) {
+  size_t bytes = 0;
+  int hidden = 0;
+  while (true) {
     auto walk = [state, request, list] { return list(state, request); };
     Outcome<Response> part = co_await host::Computed(registry->core().host.work, std::move(walk));
     if (!part) co_return part;
     for (auto& item : ItemsOf(*part)) {
-      if (!access->Shows(operation, KeyOf(item).subject)) continue;
+      if (!access->Shows(operation, KeyOf(item).subject)) {
+        ++hidden;
+        continue;
+      }
       if (ItemsOf(shown).size() == size || bytes >= kPageBytesMax) {
         shown.set_next_page_token(PageTokenOf(KeyOf(item)));
         co_return shown;
@@ -48,6 +53,7 @@ Call<Response> ListShown(Registry* registry, const SubjectAccess* access, Operat
     }
     if (part->next_page_token().empty()) co_return shown;
     request.set_page_token(part->next_page_token());
+    request.set_page_size(std::min(size + 1 - ItemsOf(shown).size() + hidden, kListedPerTurn));
   }
 }
 

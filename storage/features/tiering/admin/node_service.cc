@@ -32,7 +32,8 @@ admin::v1::TopicTiering TopicPartOf(const MonitoredShard& shard, const TopicId& 
                    .high_watermark = partition->high_watermark(),
                    .bytes = static_cast<int64_t>(partition->log()->bytes())});
   });
-  return DescribeShardTopic(ReadingOf(shard), topic, led);
+  const Reading reading = shard.monitor != nullptr ? shard.monitor->ReadTopic(topic) : Reading();
+  return DescribeShardTopic(reading, topic, led);
 }
 
 // Returns whether this shard scrubs. What the others' reads have found is dropped, because only a

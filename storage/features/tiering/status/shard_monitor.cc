@@ -85,6 +85,21 @@ std::optional<Duration> ShardMonitor::BackupAge() const {
       std::max<int64_t>(0, clock_.WallNow().ms - maintenance->backed_up_at->ms));
 }
 
+Reading ShardMonitor::ReadTopic(const TopicId& topic) const {
+  const auto copy = [](const auto& from, const auto& first, const auto& last, auto& to) {
+    to.insert(from.lower_bound(first), from.upper_bound(last));
+  };
+  const PartitionId first{topic, PartitionIndex(0)};
+  const PartitionId last{topic, PartitionIndex::Max()};
+  Reading reading;
+  reading.at = clock_.Now();
+  copy(status_.uploads, first, last, reading.status.uploads);
+  copy(status_.downloads, first, last, reading.status.downloads);
+  copy(status_.reads, topic, topic, reading.status.reads);
+  copy(store_.usage().topics, topic, topic, reading.usage.topics);
+  return reading;
+}
+
 Reading ShardMonitor::Read() {
   DropExpiredDamage();
   return {.at = clock_.Now(),

@@ -28,6 +28,9 @@ class ShardMonitor {
   // Of one topic, or of all.
   void ForgetDamagedObjects(const std::optional<TopicId>& topic);
 
+  // Only that topic's uploads, downloads, reads and requests.
+  Reading ReadTopic(const TopicId& topic) const;
+
   // These two first drop the damaged objects that retention or a deletion has made irrelevant.
   Reading Read();
   // Nothing if all is well.
