@@ -237,6 +237,29 @@ TEST_P(Crash, AnywhereWhileTheRecoveryPointMoves) {
   }
 }
 
+TEST_P(Crash, AnywhereWhileRollsDeferTheCheckpoint) {
+  for (bool flush : {true, false}) {
+    LogOptions options = Options(250, flush);
+    options.eager_checkpoint_segments = 0;
+    options.recovery_bytes = 1000;
+    int steps = CrashEverywhere(
+        options, GetParam(),
+        [](Work& work) {
+          work.Append(5, 1);
+          work.Append(4, 2);
+          work.Truncate(8);
+          work.Append(9, 3);
+          work.DeleteBefore(15);
+          work.Append(4, 4);
+          work.Truncate(18);
+          work.Append(5, 5);
+          work.Close();
+        },
+        3);
+    EXPECT_GT(steps, 60);
+  }
+}
+
 TEST_P(Crash, AnywhereInDeletionsByOffset) {
   LogOptions options = Options(250);
   int steps = CrashEverywhere(

@@ -61,6 +61,8 @@ struct LogOptions {
   // be scanned after a crash.
   uint64_t recovery_bytes = 32ull << 20;
   Duration recovery_age = std::chrono::minutes(1);
+  // The checkpoint lists all segments. With more than this many, a roll alone does not rewrite it.
+  size_t eager_checkpoint_segments = 100;
   // Whose records these are: written beside them, and asked for when they are opened.
   std::optional<TopicId> topic;
   bool operator==(const LogOptions&) const = default;

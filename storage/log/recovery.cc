@@ -122,6 +122,7 @@ class Recovery {
   // from their snapshot on.
   bool refolds_epochs_ = false;
   Offset producers_from_;
+  bool has_read_tail_index_ = false;
 };
 
 host::Task<Result<Recovered>> Recovery::Run(std::string path) {
@@ -430,7 +431,8 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
   // A clean stop leaves nothing to scan.
   if (*size == clean_bytes && clean_bytes > 0) co_return Result<void>();
   co_await TakeTurn();
-  if (is_last) {
+  // It describes all that follows the checkpoint. Without one, earlier segments may be Kafka's.
+  if ((is_last || folder_.checkpoint) && !std::exchange(has_read_tail_index_, true)) {
     auto index = co_await TailIndexFile(disk_, folder_.path).Recover();
     if (!index) co_return std::unexpected(index.error());
     found_.tail_index = std::move(*index).value_or(found_.tail_index);
@@ -445,6 +447,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
     // A file is synced before its successor is made: this is no torn tail.
     if (!end->fault.empty()) {
       AddDamage(DamageAt(path, end->position, found_.end, next, end->fault));
+      found_.tail_index.CopyEpochs(found_.end, next, found_.epochs);
       Skip(found_.end, next);
       AssumeTimestamp(segment->file.fold, next, now_);
       segment->file.fold.bytes = *size;

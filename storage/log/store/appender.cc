@@ -42,8 +42,7 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
   if (planned_.bytes == 0) {
     pending.begins = true;
-    // Recovery closes a corrupt segment without a checkpoint, and the tail index verifies only the
-    // last one.
+    // Recovery closes a corrupt segment without a checkpoint, and a repair needs one.
     if (!log_.segments.empty() && !recovery_point_.IsCurrent()) {
       pending.rolls = std::make_shared<const Folds>(log_.folds);
     }
@@ -51,7 +50,6 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
                                      planned_created_, header, now)) {
     pending.begins = true;
     pending.rolls = std::make_shared<const Folds>(log_.folds);
-    unmarked_bytes_ = 0;
   }
   // Where the log's start divides its first batch, that begins below what was there.
   syncer_.Append(std::max(ends.end, ends.start), header, pending.pieces);
@@ -191,7 +189,9 @@ bool Appender::LacksGapsMarker() const {
 host::Task<Result<void>> Appender::UpdateTailIndex() {
   if (!std::exchange(is_tail_index_stale_, false)) co_return Result<void>();
   TailIndex index{log_.gaps, log_.folds.epochs};
-  if (const auto& saved = recovery_point_.checkpoint()) index.epochs.DropBefore(saved->end);
+  if (const auto& saved = recovery_point_.checkpoint()) {
+    index.epochs.DropBefore(recovery_point_.lagging_end().value_or(saved->end));
+  }
   co_return co_await log_.tail_index.Write(std::move(index));
 }
 
@@ -210,7 +210,7 @@ host::Task<Result<void>> Appender::StartSegment(Offset base, FoldsPointer rolls)
 
 host::Task<Result<void>> Appender::MakeSegment(Offset base, FoldsPointer rolls) {
   Result<void> done;
-  if (rolls) done = co_await recovery_point_.Seal(*rolls, false);
+  if (rolls) done = co_await recovery_point_.Roll(*rolls);
   if (done) done = co_await recovery_point_.EnsureFolder();
   if (done && LacksGapsMarker()) done = co_await recovery_point_.EnsureGapsMarker();
   const std::optional<Checkpoint>& checkpoint = recovery_point_.checkpoint();

@@ -338,7 +338,7 @@ host::Task<Result<void>> Cutter::CloseCleanly() {
   const bool has_nothing_new = checkpoint
                                    ? *checkpoint == recovery_point_.CheckpointOf(log_.ends.end)
                                    : log_.segments.empty();
-  if (!has_nothing_new) {
+  if (!has_nothing_new || recovery_point_.lagging_end()) {
     auto sealed = co_await recovery_point_.Seal(log_.folds, true);
     if (!sealed) co_return sealed;
   }

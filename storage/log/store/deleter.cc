@@ -76,7 +76,7 @@ host::Task<Result<void>> Deleter::ClaimLess(RetentionPlan plan, std::vector<Segm
   Checkpoint less = known.value_or(Checkpoint{log_.ends.start, Offset(0), {}, {}});
   less.start = plan.start;
   std::erase_if(less.files, [&](const Checkpoint::File& file) {
-    return std::ranges::any_of(gone, [&](const auto& g) { return g->base() == file.fold.base; });
+    return !gone.empty() && file.fold.base <= gone.back()->base();
   });
   if (!known) {
     const bool is_all = plan.segments == log_.segments.size();

@@ -48,7 +48,7 @@ RecoveryPoint::RecoveryPoint(LogState& log, SegmentFiles& files, Syncer& syncer,
       snapshots_(recovered.snapshots) {}
 
 bool RecoveryPoint::IsCurrent() const {
-  return (checkpoint_ ? checkpoint_->end : log_.ends.start) >= log_.ends.written;
+  return !lagging_end_ && (checkpoint_ ? checkpoint_->end : log_.ends.start) >= log_.ends.written;
 }
 
 bool RecoveryPoint::IsYoung() const {
@@ -98,7 +98,7 @@ host::Task<Result<void>> RecoveryPoint::Advance(Mark mark) {
   co_return co_await Write(std::move(checkpoint), Names::kLater);
 }
 
-host::Task<Result<void>> RecoveryPoint::Seal(Folds folds, bool stays_active) {
+host::Task<Result<void>> RecoveryPoint::SaveWritten(Folds folds) {
   DropMark();
   if (!PLANTED_BUG("log: a checkpoint before what it tells of")) {
     if (auto synced = co_await syncer_.SyncWritten(); !synced) co_return synced;
@@ -112,14 +112,51 @@ host::Task<Result<void>> RecoveryPoint::Seal(Folds folds, bool stays_active) {
     if (!saved) co_return saved;
   }
   if (auto made = co_await EnsureFolder(); !made) co_return made;
-  const Offset end = log_.ends.written;
-  if (auto wrote = co_await WriteFolds(end, folds); !wrote) co_return wrote;
-  auto wrote = co_await Write(CheckpointOf(end), Names::kSynced);
+  co_return co_await WriteFolds(log_.ends.written, std::move(folds));
+}
+
+host::Task<Result<void>> RecoveryPoint::Seal(Folds folds, bool stays_active) {
+  CO_RETURN_IF_ERROR(co_await SaveWritten(std::move(folds)));
+  auto wrote = co_await Write(CheckpointOf(log_.ends.written), Names::kSynced);
   if (wrote && log_.segments.has_active() && !stays_active) {
     log_.segments.CloseActive();
     files_.ActiveClosed();
   }
   co_return wrote;
+}
+
+// Recovery must learn from the records and the tail index all that the checkpoint would tell it.
+bool RecoveryPoint::MayDeferCheckpoint() const {
+  const Segments& segments = log_.segments;
+  if (mark_ || !checkpoint_ || !segments.has_active()) return false;
+  if (segments.size() <= log_.options.eager_checkpoint_segments) return false;
+  // If the recovery point is inside the segment, the roll drops the snapshot that belongs to it.
+  const bool ends_at_active = checkpoint_->files.size() + 1 == segments.size() &&
+                              checkpoint_->end == segments.back()->base();
+  // Where offsets may be missing, only the checkpoint reveals a lost file.
+  const bool is_contiguous = !has_gaps_marker_ && !log_.options.compacted;
+  return ends_at_active && is_contiguous && log_.damages.empty();
+}
+
+host::Task<Result<void>> RecoveryPoint::Roll(Folds folds) {
+  if (!MayDeferCheckpoint()) co_return co_await Seal(std::move(folds), false);
+  CO_RETURN_IF_ERROR(co_await SaveWritten(std::move(folds)));
+  if (!lagging_end_) lagging_end_ = checkpoint_->end;
+  checkpoint_->files.push_back(log_.segments.back()->file);
+  checkpoint_->end = log_.ends.written;
+  log_.segments.CloseActive();
+  files_.ActiveClosed();
+  co_return Result<void>();
+}
+
+host::Task<Result<void>> RecoveryPoint::CatchUp() {
+  const bool lags =
+      checkpoint_ && log_.segments.size() > 1 && checkpoint_->end < log_.segments.back()->base();
+  if (!lags) co_return Result<void>();
+  auto sealed = co_await Seal(log_.folds, true);
+  // A log on a full disk must open, so that retention can free space.
+  if (!sealed && sealed.error().kind == Error::Kind::kFull) co_return Result<void>();
+  co_return sealed;
 }
 
 host::Task<Result<void>> RecoveryPoint::EnsureFolder() {
@@ -240,6 +277,7 @@ host::Task<Result<void>> RecoveryPoint::Write(Checkpoint checkpoint, Names names
   if (wrote) {
     log_.gaps.DropBefore(checkpoint.end);
     checkpoint_ = std::move(checkpoint);
+    lagging_end_.reset();
     checkpointed_at_ = log_.host.clock.Now();
   }
   co_return wrote;

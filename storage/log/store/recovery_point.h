@@ -29,8 +29,10 @@ class RecoveryPoint {
   // As the folder has it; all that is passed by reference outlives it.
   RecoveryPoint(LogState& log, SegmentFiles& files, Syncer& syncer, const Recovered& recovered);
 
-  // As it is in its file, as far as is known.
+  // As it is in its file, as far as is known, plus the segments that Roll has not written there.
   const std::optional<Checkpoint>& checkpoint() const { return checkpoint_; }
+  // Where the file's checkpoint ends, if it lacks such segments.
+  std::optional<Offset> lagging_end() const { return lagging_end_; }
   // Scanning would begin at what is written, or near enough.
   bool IsYoung() const;
   // A log with nothing above its recovery point does not age.
@@ -45,6 +47,12 @@ class RecoveryPoint {
   // Moves to all that is written; `folds` are those of it. The active segment is closed with it,
   // unless it `stays_active`.
   host::Task<Result<void>> Seal(Folds folds, bool stays_active);
+  // Closes the active segment before it gets a successor. A long log leaves the checkpoint's file
+  // to the next Write, which comes within `recovery_bytes` and `recovery_age`.
+  host::Task<Result<void>> Roll(Folds folds);
+  // Seals a log that was opened with closed segments above its recovery point. Recovery has dropped
+  // their snapshots, so deleting such a segment would lose the state of its producers.
+  host::Task<Result<void>> CatchUp();
 
   // Writes the snapshot and the transaction indexes that recovery had to do without, in a log that
   // has not grown since: its recovery point would never move.
@@ -76,6 +84,9 @@ class RecoveryPoint {
  private:
   host::Task<void> Loop();
   host::Task<Result<void>> Advance(Mark mark);
+  // All that precedes the checkpoint of what is written.
+  host::Task<Result<void>> SaveWritten(Folds folds);
+  bool MayDeferCheckpoint() const;
   host::Task<Result<void>> EnsureTopicId();
   host::Task<Result<void>> WriteFolds(Offset end, Folds folds);
   host::Task<Result<void>> IndexAborted(Offset end, Transactions& transactions);
@@ -88,6 +99,7 @@ class RecoveryPoint {
   bool has_topic_id_;
   bool has_gaps_marker_;
   std::optional<Checkpoint> checkpoint_;
+  std::optional<Offset> lagging_end_;
   Instant checkpointed_at_;
   std::optional<Instant> repaired_at_;
   LeaderEpochs saved_epochs_;
