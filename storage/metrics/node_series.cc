@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "common/api/caveats.h"
 #include "storage/metrics/series.h"
 
 namespace weir::metrics {
@@ -57,7 +58,10 @@ void PutFolder(Sheet& sheet, const FolderReading& folder) {
   sheet.Gauge("weir_disk_failed",
               "1 if the data directory has failed; it stays offline until the node restarts.",
               !folder.works, labels);
-  if (!folder.works || folder.room.total == 0) return;
+  if (!folder.works || folder.room.total == 0) {
+    sheet.Caveat("weir_disk_free_bytes", api::kUnknown, labels);
+    return;
+  }
   sheet.Gauge("weir_disk_size_bytes", "The size of the data directory's file system.",
               folder.room.total, labels);
   sheet.Gauge("weir_disk_free_bytes", "Free space on the data directory's file system.",

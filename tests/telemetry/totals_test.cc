@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <optional>
@@ -211,6 +212,20 @@ TEST_F(Totals, BlameTheDiskOfTheLeaderOrItsFollowers) {
   SlowDown(leader);
   EXPECT_GT(spent("disk"), 0.035);
   EXPECT_LT(spent("replication"), 0.005);
+}
+
+TEST_F(Totals, SayThatTheSpaceOfAFailedDiskIsUnknown) {
+  const auto count_of = [&](const std::string& text) {
+    return std::ranges::count_if(Scrape({"node-1"}),
+                                 [&](const auto& series) { return series.first.contains(text); });
+  };
+  const std::string caveat = R"(metric="weir_disk_free_bytes",kind="unknown")";
+  EXPECT_EQ(count_of(caveat), 0);
+  cluster_.world().process("node-1").disk(1).faults().sync_failures = 1;
+  ASSERT_TRUE(cluster_.CreateTopic("on-each-disk", 4, 3, {}));
+  Run(seconds(10));
+  EXPECT_EQ(count_of(caveat), 1);
+  EXPECT_EQ(count_of("weir_disk_free_bytes{"), 1);
 }
 
 TEST_F(Totals, TellRefusedAndRepeatedBatchesApart) {
