@@ -119,6 +119,8 @@ struct FetchOffsets {
   // Answered in their order. Nothing: all that it has.
   std::optional<std::vector<TopicPartition>> partitions;
   bool wants_stable = false;
+  // With all offsets, also the entries that have kSubscriptionIndex.
+  bool wants_subscriptions = false;
 };
 
 struct DeleteOffsets {

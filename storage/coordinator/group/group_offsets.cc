@@ -2,6 +2,7 @@
 #include "storage/coordinator/group/group_offsets.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/planted_bug.h"
 #include "storage/coordinator/group/records.h"
@@ -89,6 +90,24 @@ Verdicts GroupOffsets::Copy(const MirroredOffsets& copy) {
   return verdicts;
 }
 
+void GroupOffsets::RememberSubscriptions(const std::set<std::string>& topics) {
+  // The records must fit into the batch of a rebalance. A later rebalance writes the rest.
+  constexpr size_t kBytesMax = 256 << 10;
+  constexpr size_t kRecordBytes = 80;
+  std::vector<Record> records;
+  size_t bytes = 0;
+  for (const std::string& topic : topics) {
+    const TopicId* id = turn_.image.topic_ids.Find(topic);
+    const TopicPartition key{topic, kSubscriptionIndex};
+    if (id == nullptr || At(committed(), key).topic == *id || HasOffsetIn(topic)) continue;
+    bytes += group_.size() + topic.size() + kRecordBytes;
+    if (bytes > kBytesMax) break;
+    const Committed subscription{.at = turn_.wall, .topic = *id};
+    records.push_back(OffsetRecord(group_, key, &subscription));
+  }
+  for (Record& record : records) turn_.Write(std::move(record));
+}
+
 std::vector<FetchedOffset> GroupOffsets::Read(const FetchOffsets& fetch) {
   std::set<TopicPartition> unstable;
   if (fetch.wants_stable && !PLANTED_BUG("group: unstable offsets are told")) unstable = Pending();
@@ -107,6 +126,7 @@ std::vector<FetchedOffset> GroupOffsets::Read(const FetchOffsets& fetch) {
     for (const TopicPartition& each : *fetch.partitions) tell(each, At(committed(), each));
   } else {
     for (const auto& [partition, offset] : committed()) {
+      if (partition.index == kSubscriptionIndex && !fetch.wants_subscriptions) continue;
       if (IsOfLivingTopic(partition, offset)) tell(partition, offset);
     }
   }
@@ -125,8 +145,10 @@ Verdicts GroupOffsets::Erase(const DeleteOffsets& erase, const std::set<std::str
     } else if (subscribed.contains(partition.topic)) {
       verdicts.push_back(ErrorCode::kGroupSubscribedToTopic);
     } else {
-      if (!erase.validate_only && left.erase(partition) > 0) {
-        turn_.Write(OffsetRecord(group_, partition, nullptr));
+      for (const TopicPartition& key : {partition, {partition.topic, kSubscriptionIndex}}) {
+        if (!erase.validate_only && left.erase(key) > 0) {
+          turn_.Write(OffsetRecord(group_, key, nullptr));
+        }
       }
       verdicts.push_back(ErrorCode::kNone);
     }
@@ -159,8 +181,9 @@ void GroupOffsets::Expire(const std::set<std::string>& subscribed, WallTime grou
     }
     const WallTime expires_at = offset.expires_at.value_or(
         ExpiryOf(std::max(offset.at, group_changed_at), turn_.config.offsets_retention_ms));
-    const bool is_old =
-        turn_.is_wall_agreed && turn_.wall >= expires_at && !subscribed.contains(partition.topic);
+    const bool is_old = (turn_.is_wall_agreed && turn_.wall >= expires_at &&
+                         !subscribed.contains(partition.topic)) ||
+                        (partition.index == kSubscriptionIndex && HasOffsetIn(partition.topic));
     if (pending.contains(partition) || (!is_old && IsOfLivingTopic(partition, offset))) continue;
     turn_.Write(OffsetRecord(group_, partition, nullptr));
     if (--left == 0) return;
@@ -182,9 +205,20 @@ std::set<TopicPartition> GroupOffsets::Pending() {
   return all;
 }
 
+bool GroupOffsets::HasOffsetIn(const std::string& topic) {
+  const Offsets& offsets = committed();
+  for (auto at = offsets.LowerBound({topic, 0}); at != offsets.end() && at->first.topic == topic;
+       ++at) {
+    if (at->second.offset >= Offset(0) && IsOfLivingTopic(at->first, at->second)) return true;
+  }
+  return false;
+}
+
 bool GroupOffsets::IsOfLivingTopic(const TopicPartition& partition, const Committed& offset) const {
   // A quorum recovery can take back a partition of a topic that stays.
-  const auto id = partition.IdIn(turn_.image);
+  const bool is_subscription = partition.index == kSubscriptionIndex;
+  const auto id =
+      (is_subscription ? TopicPartition{partition.topic, 0} : partition).IdIn(turn_.image);
   return id && (offset.topic.is_nil() || offset.topic == id->topic);
 }
 

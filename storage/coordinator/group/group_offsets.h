@@ -17,6 +17,8 @@ class GroupOffsets {
 
   Verdicts Write(const Commit& commit);
   Verdicts Copy(const MirroredOffsets& copy);
+  // For those of `topics` in which the group has no offset.
+  void RememberSubscriptions(const std::set<std::string>& topics);
   std::vector<FetchedOffset> Read(const FetchOffsets& fetch);
   Verdicts Erase(const DeleteOffsets& erase, const std::set<std::string>& subscribed);
   void EraseAll();
@@ -31,6 +33,7 @@ class GroupOffsets {
   std::set<TopicPartition> Pending();
   std::set<TopicPartition> All();
   bool IsOfLivingTopic(const TopicPartition& partition, const Committed& offset) const;
+  bool HasOffsetIn(const std::string& topic);
   bool IsDueForRenewal(const Committed& offset) const;
 
   Turn& turn_;

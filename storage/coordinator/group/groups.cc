@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <set>
+#include <tuple>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -88,6 +89,17 @@ bool WritesOffsets(const Command& command) {
   return std::holds_alternative<Commit>(command) || std::holds_alternative<CopyOffsets>(command);
 }
 
+bool MaySubscribe(const Command& command) {
+  return std::holds_alternative<Sync>(command) ||
+         std::holds_alternative<ConsumerHeartbeat>(command) ||
+         std::holds_alternative<streams::Heartbeat>(command);
+}
+
+// They change whenever the group's subscriptions do.
+std::tuple<int32_t, int32_t, int32_t> EpochsOf(const State& state, const std::string& id) {
+  return {At(state.classic, id).number, At(state.consumers, id).epoch, At(state.streams, id).epoch};
+}
+
 bool MakesRecordsObsolete(const Command& command) {
   return std::holds_alternative<Delete>(command) ||
          std::holds_alternative<share::AlterOffsets>(command) ||
@@ -112,6 +124,7 @@ void Groups::Load(const State& state, const Surroundings& around, const std::str
   sweeps_.Set(id, around.now + around.config.offsets_checked_every);
   // A partition that a quorum recovery took back may be added again, with other records.
   for (const auto& [partition, offset] : At(state.offsets, id)) {
+    if (partition.index == kSubscriptionIndex) continue;
     if (around.image.topics.Contains(offset.topic) && !partition.IdIn(around.image))
       sweeps_.Set(id, around.now);
   }
@@ -148,7 +161,13 @@ void Groups::Rest(const std::string& id) {
 void Groups::Decide(Turn& turn, const std::string& id, Ticket ticket, const Command& command) {
   if (id.size() > kStringBytesMax) return turn.Reply(ticket, RefuseId());
   const Case at{turn, id, ticket, Wake(turn, id)};
+  const auto epochs =
+      MaySubscribe(command) ? std::optional(EpochsOf(turn.state(), id)) : std::nullopt;
   auto taken = std::visit([&](const auto& what) { return this->Run(at, what); }, command);
+  if (taken && epochs && *epochs != EpochsOf(turn.state(), id)) {
+    const auto topics = SubscribedTopics(turn, at.group);
+    if (topics) GroupOffsets(turn, id).RememberSubscriptions(*topics);
+  }
   if (!taken) turn.Reply(ticket, std::unexpected(std::move(taken.error())));
   if (!IsIdle(at.group) || std::holds_alternative<share::ShareGroup>(at.group) ||
       (taken && WritesOffsets(command))) {

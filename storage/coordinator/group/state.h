@@ -131,6 +131,9 @@ struct Committed {
   std::optional<WallTime> mirrored_at;
   bool operator==(const Committed&) const = default;
 };
+// An entry with this partition index and no offset says that the group has subscribed to the topic.
+// It keeps the lag of a consumer that stops before its first commit, and expires as an offset does.
+inline constexpr int32_t kSubscriptionIndex = -1;
 using Offsets = PersistentMap<TopicPartition, Committed>;
 using OffsetsByGroup = PersistentMap<std::string, Offsets>;
 

@@ -117,6 +117,7 @@ void AddConsumerGroups(const coordinator::group::OffsetsByGroup& groups,
                                     : offsets.begin();
     for (; at != offsets.end(); ++at) {
       const auto& [name, committed] = *at;
+      if (name.index == coordinator::group::kSubscriptionIndex) continue;
       if (page.is_full()) return page.EndBefore(id, false, name.topic, name.index);
       // Its own topic id counts even where the image has a later topic of that name.
       const TopicId* topic =
