@@ -37,7 +37,7 @@ Json FigureWith(Json value, const std::vector<admin::v1::Caveat>& caveats) {
 bool HasCaveats(const Json& value) { return value.is_object() && value.contains(kValue); }
 
 std::string MarkedText(const Json& figure) {
-  if (HasKind(figure, api::kUnknown)) return "unknown";
+  if (figure[kValue].is_null()) return "unknown";
   const bool is_at_most = HasKind(figure, api::kUpperBound);
   const bool is_at_least = HasKind(figure, api::kPartial);
   std::string text;
@@ -67,7 +67,7 @@ Json WithPlainFigures(Json object) {
   Json caveats = Json::array();
   for (auto member = object.begin(); member != object.end(); ++member) {
     if (!HasCaveats(*member)) continue;
-    const Json figure = *member;
+    const Json figure = std::move(*member);
     for (const Json& each : figure[kCaveats]) {
       Json caveat = {{"field", member.key()}};
       caveat.update(each);

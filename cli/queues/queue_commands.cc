@@ -45,16 +45,16 @@ std::string AgeText(int64_t ms) {
 
 // Programs get the age in milliseconds.
 Json FiguresOf(const Common& common, const admin::Backlog& backlog) {
-  Json figures = {{"depth", NumberOrNull(backlog.depth())},
-                  {"in_flight", NumberOrNull(backlog.in_flight())},
-                  {"delayed", backlog.delayed()}};
+  Json figures = {{"depth", FigureOf(backlog, "depth", NumberOrNull(backlog.depth()))},
+                  {"in_flight", FigureOf(backlog, "in_flight", NumberOrNull(backlog.in_flight()))},
+                  {"delayed", FigureOf(backlog, "delayed", backlog.delayed())}};
   if (common.for_programs()) {
     figures["oldest_age_ms"] = NumberOrNull(backlog.oldest_age_ms());
   } else {
     const bool has_age = backlog.depth() > 0 && backlog.oldest_age_ms() >= 0;
     figures["oldest"] = has_age ? Json(AgeText(backlog.oldest_age_ms())) : Json();
   }
-  figures["dead_letters"] = backlog.dead_letter_count();
+  figures["dead_letters"] = FigureOf(backlog, "dead_letter_count", backlog.dead_letter_count());
   return figures;
 }
 
@@ -110,6 +110,10 @@ Json SheetOf(const Common& common, const admin::Queue& queue) {
                 {"topics", TopicNamesOf(queue)},
                 {"coordinator", queue.coordinator()}};
   sheet.update(FiguresOf(common, backlog));
+  if (queue.has_waiting_dead_letters()) {
+    sheet["waiting_dead_letters"] =
+        FigureOf(queue, "waiting_dead_letters", queue.waiting_dead_letters());
+  }
   if (common.for_programs() || !backlog.dead_letter_error().empty()) {
     sheet["awaiting_dead_letter"] = backlog.awaiting_dead_letter();
     sheet["dead_letter_error"] = TextOrNull(backlog.dead_letter_error());

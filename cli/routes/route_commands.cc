@@ -119,7 +119,7 @@ host::Task<int> SkipRecords(Cluster& cluster, Common common, RouteOptions option
     admin::SkipRouteRecordsRequest::Range& range = *request.add_ranges();
     range.set_partition(each.partition());
     range.set_start_offset(each.position());
-    range.set_end_offset(each.position() + (options.to_end ? each.lag() : 1));
+    range.set_end_offset(options.to_end ? each.last_stable_offset() : each.position() + 1);
     listing.Add({each.partition(), each.position(), range.end_offset() - 1, each.stuck_reason()});
   }
   if (request.ranges().empty()) {

@@ -47,17 +47,17 @@ Listing PartitionsOf(const admin::GetRouteResponse& response) {
   for (const admin::RoutePartition& each : response.partitions()) {
     auto known = [&](int64_t number) { return each.position() < 0 ? Json() : Json(number); };
     const admin::RouteCounts& counts = each.counts();
-    partitions.Add({each.partition(), known(each.position()), known(each.lag()),
-                    known(counts.matched()), known(counts.unmatched()), known(counts.invalid()),
-                    known(counts.rejected()), known(counts.expired()),
-                    OrNull(each.stuck_reason())});
+    partitions.Add({each.partition(), known(each.position()),
+                    FigureOf(each, "lag", known(each.lag())), known(counts.matched()),
+                    known(counts.unmatched()), known(counts.invalid()), known(counts.rejected()),
+                    known(counts.expired()), OrNull(each.stuck_reason())});
   }
   return partitions;
 }
 
 // A sum that lacks partitions would pass for a small lag.
 Json LagOf(const admin::Route& route) {
-  return route.unknown_partition_count() > 0 ? Json() : Json(route.lag());
+  return FigureOf(route, "lag", route.unknown_partition_count() > 0 ? Json() : Json(route.lag()));
 }
 
 const char* VerdictOf(const admin::TestRouteResponse::Result& result) {

@@ -68,13 +68,18 @@ void Show(const Common& common, const admin::Group& group) {
   }
   Listing positions(
       {"topic", "partition", "committed", "log_start", "high_watermark", "lag", "member"});
+  admin::Group::Position total;
   int64_t lag = 0;
+  for (const admin::Caveat& each : group.caveats())
+    api::AddCaveat(total, "lag", each.kind(), each.reason());
   bool is_lag_known = true;
   for (const auto& each : group.positions()) {
     positions.Add({each.topic(), each.partition(), Known(each.committed()), Known(each.log_start()),
-                   Known(each.high_watermark()), Known(each.lag()), Known(each.member_id())});
+                   Known(each.high_watermark()), FigureOf(each, "lag", Known(each.lag())),
+                   Known(each.member_id())});
     lag += std::max<int64_t>(each.lag(), 0);
     is_lag_known &= each.lag() >= 0;
+    api::InheritCaveats(total, each, "lag");
   }
   Json sheet = {{"group", group.name().substr(kPrefix.size())},
                 {"state", group.state()},
@@ -82,7 +87,7 @@ void Show(const Common& common, const admin::Group& group) {
                 {"assignor", Known(group.assignor())},
                 {"epoch", group.epoch()},
                 {"coordinator", group.coordinator()},
-                {"lag", is_lag_known ? Json(lag) : Json()}};
+                {"lag", FigureOf(total, "lag", is_lag_known ? Json(lag) : Json())}};
   if (common.for_programs()) {
     sheet["members"] = members.ToJson();
     sheet["partitions"] = positions.ToJson();

@@ -18,6 +18,9 @@ inline constexpr std::string_view kPartial = "partial";
 inline constexpr std::string_view kStale = "stale";
 inline constexpr std::string_view kImpossible = "impossible";
 
+inline constexpr std::string_view kHiddenTopicsReason =
+    "It leaves out topics that you are not allowed to DESCRIBE.";
+
 inline bool IsAbout(const admin::v1::Caveat& caveat, std::string_view field) {
   return caveat.field().empty() || caveat.field() == field;
 }

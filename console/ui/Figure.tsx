@@ -27,6 +27,14 @@ function marked(text: string, caveats: Caveat[]): string {
   return bound + text + (has("stale") ? " (old)" : "") + (has("impossible") ? " (impossible)" : "");
 }
 
+// For a sentence, which has no room for the reasons.
+export function figureText<Field extends string>(
+  of: WithCaveats & Record<Field, Integer>,
+  field: Field,
+): string {
+  return marked(count(of[field]), caveatsOf(of, field));
+}
+
 interface FigureProps<Field extends string> {
   of: WithCaveats & Record<Field, Integer>;
   field: Field;

@@ -9,7 +9,6 @@
 #include "common/base/gathered.h"
 #include "common/edge/serve.h"
 #include "common/host/task.h"
-#include "common/records/batch.h"
 #include "storage/coordinator/hanging_transactions.h"
 #include "storage/grpc/coordinated.h"
 
@@ -75,33 +74,14 @@ void WriteMarkers(Coordination with, const host::Caller&, const v1::WriteMarkers
                             write);
 }
 
-// It reads nothing that is larger than a marker, or only in the bucket, and never waits for memory.
-host::Task<int32_t> CountTrailingMarkers(broker::Records* records, host::Caller caller,
-                                         PartitionId id, Offset start, Offset end) {
-  constexpr int32_t kMarkersMax = 64;
-  constexpr size_t kMarkerBytesMax = 128;
-  int32_t count = 0;
-  for (; count < kMarkersMax && end - start > count; ++count) {
-    const broker::FetchCommand command{.partition = id,
-                                       .offset = Offset(end.value() - count - 1),
-                                       .max_bytes = kMarkerBytesMax,
-                                       .only_what_fits = true};
-    const auto fetched = co_await host::Await<Answer<partition::FetchOutcome>>(
-        [&](auto done) { records->Fetch(caller, command, std::move(done)); });
-    if (!fetched) break;
-    const auto header = records::ParseHeader(Join(fetched->records).view());
-    if (!header || !header->is_control() || header->base_offset != command.offset) break;
-  }
-  co_return count;
-}
-
 void FindOffsets(Coordination with, const host::Caller& caller,
                  const v1::FindOffsetsRequest& request,
                  edge::Respond<v1::FindOffsetsResponse> respond) {
   struct Found {
     int64_t offset = -1;
     int64_t log_start = -1;
-    int32_t trailing_markers = 0;
+    Offset dense_from = Offset::Max();
+    Offset stable_end = Offset::Max();
   };
   const WallTime at{request.timestamp_ms()};
   auto find = [&](const v1::LedPartition& each, auto done) {
@@ -110,21 +90,23 @@ void FindOffsets(Coordination with, const host::Caller& caller,
       if (!ends) return done(Found{});
       const int64_t start = ends->log_start.value();
       const Offset end = ends->high_watermark;
-      if (at.ms == -1 && ends->has_transactions) {
-        return host::Spawn<int32_t>(
-            CountTrailingMarkers(with.records, caller, id, ends->local_start, end),
-            [done, start, end](int32_t markers) { done(Found{end.value(), start, markers}); });
-      }
-      if (at.ms < 0) return done(Found{at == log::kEarliest ? start : end.value(), start});
-      with.records->CommittedOffsetForTime(id, at, [done, start, end](const auto& found) {
-        done(Found{found ? found->value_or(log::TimedOffset{end}).offset.value() : -1, start});
+      // Only the local log remembers whether it has had transactions or gaps.
+      const bool is_dense = !ends->has_transactions && !ends->may_have_gaps;
+      auto found_at = [done, start, dense_from = is_dense ? ends->local_start : Offset::Max(),
+                       stable_end = ends->stable_end](int64_t offset) {
+        done(Found{offset, start, dense_from, stable_end});
+      };
+      if (at.ms < 0) return found_at(at == log::kEarliest ? start : end.value());
+      with.records->CommittedOffsetForTime(id, at, [found_at, end](const auto& found) {
+        found_at(found ? found->value_or(log::TimedOffset{end}).offset.value() : -1);
       });
     });
   };
   auto add = [](v1::FindOffsetsResponse& response, const Found& found) {
     response.add_offsets(found.offset);
     response.add_log_starts(found.log_start);
-    response.add_trailing_markers(found.trailing_markers);
+    response.add_dense_froms(found.dense_from.value());
+    response.add_last_stable_offsets(found.stable_end.value());
   };
   ForEachPartition<Found>(request, std::move(respond), add, find);
 }

@@ -28,13 +28,14 @@ void AddForgottenRedrive(const NamedGroup& group, consent::Plan& plan) {
 
 }  // namespace
 
-SeekCost CostOfSeek(const coordinator::share::Progress& from, const metrics::LogRange& to) {
+SeekCost CostOfSeek(const coordinator::share::Progress& from, const metrics::LogRange& to,
+                    int64_t unread) {
   const auto span = [](Offset first, Offset end) { return std::max<int64_t>(end - first, 0); };
   const Offset target = to.high_watermark;
   const int64_t unfinished_below = std::min(from.unfinished_count, span(from.start_offset, target));
   const int64_t retained_below = span(to.log_start, std::min(target, from.frontier));
   const int64_t unfinished_above = from.unfinished_count - unfinished_below;
-  return {.skipped = std::min(unfinished_below, retained_below) + metrics::LagOf(from.frontier, to),
+  return {.skipped = std::min(unfinished_below, retained_below) + unread,
           .repeated = std::max<int64_t>(span(target, from.frontier) - unfinished_above, 0)};
 }
 

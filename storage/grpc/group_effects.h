@@ -13,7 +13,7 @@
 
 namespace weir::grpc_edge {
 
-// In offsets, so these are upper bounds where a log has markers or was compacted.
+// These are upper bounds where a log has markers or was compacted.
 struct SeekCost {
   int64_t skipped = 0;
   int64_t repeated = 0;
@@ -22,8 +22,10 @@ struct SeekCost {
 
 // `to` ends at the new position. A consumer group's progress has its committed offset as both start
 // and frontier. The summary does not say which records between those two a queue has finished, so
-// a seek to there gets the highest possible figures.
-SeekCost CostOfSeek(const coordinator::share::Progress& from, const metrics::LogRange& to);
+// a seek to there gets the highest possible figures. `unread` counts the records between the
+// frontier and the new position.
+SeekCost CostOfSeek(const coordinator::share::Progress& from, const metrics::LogRange& to,
+                    int64_t unread);
 
 struct NamedGroup {
   // As text.

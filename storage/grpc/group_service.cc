@@ -10,7 +10,9 @@
 
 #include "common/base/concat.h"
 #include "common/edge/serve.h"
+#include "common/metadata/share_config.h"
 #include "storage/coordinator/group/consumer_protocol.h"
+#include "storage/coordinator/lag_survey.h"
 #include "storage/coordinator/log_ranges.h"
 #include "storage/grpc/coordinated.h"
 #include "storage/grpc/group_effects.h"
@@ -53,17 +55,34 @@ struct GroupPositions {
   // For a share group, the first unfinished offset.
   OffsetsOf committed;
   std::map<TopicPartition, coordinator::share::Progress> progress;
+  // The topics that it has subscribed to without committing.
+  std::set<std::string> subscribed = {};
+  bool gets_aborted_records = false;
 
-  int64_t Lag(const TopicPartition& partition, const metrics::LogRange& range) const {
+  metrics::Reader ReaderOf(const metadata::Image& image, const TopicPartition& partition) const {
     const auto shared = progress.find(partition);
-    if (shared != progress.end()) {
-      return std::min(shared->second.Lag(range.log_start, range.high_watermark),
-                      metrics::LagOf(shared->second.start_offset, range));
+    const auto offset = committed.find(partition);
+    Offset next(offset == committed.end() ? kUnknown : offset->second);
+    if (shared != progress.end()) next = shared->second.frontier;
+    return {partition.IdIn(image).value_or(PartitionId()), next, gets_aborted_records};
+  }
+
+  template <class Partitions>
+  std::set<metrics::Reader> ReadersOf(const metadata::Image& image, const Partitions& all) const {
+    std::set<metrics::Reader> readers;
+    for (const auto& each : all) readers.insert(ReaderOf(image, each.first));
+    return readers;
+  }
+
+  metrics::Lag LagIn(const metadata::Image& image, const TopicPartition& partition,
+                     const metrics::LagSurvey& survey) const {
+    const metrics::Reader reader = ReaderOf(image, partition);
+    if (const auto shared = progress.find(partition); shared != progress.end()) {
+      return survey.DepthOf(reader, shared->second.start_offset, shared->second.unfinished_count);
     }
-    const Offset offset(committed.at(partition));
-    // A queue chooses its start offset when it first reads the partition.
-    if (is_share_group && range.log_start < range.high_watermark) return kUnknown;
-    return metrics::LagOf(offset, range);
+    const metrics::Lag lag = survey.LagOf(reader);
+    const bool is_open = is_share_group && lag.records > 0;
+    return is_open ? metrics::Lag::Unknown(metrics::Lag::Doubt::kNotBegun) : lag;
   }
 
   // Nothing: the group has not begun to read there. A group has begun all
@@ -84,13 +103,21 @@ host::Task<Answer<GroupPositions>> FetchPositions(Coordination with, std::string
                                                   group::GroupType type) {
   GroupPositions positions{.is_share_group = type == group::GroupType::kShare};
   if (!positions.is_share_group) {
-    const auto fetched = co_await Ask(with, id, group::FetchOffsets{});
+    group::FetchOffsets fetch;
+    fetch.wants_subscriptions = true;
+    const auto fetched = co_await Ask(with, id, std::move(fetch));
     if (!fetched) co_return std::unexpected(fetched.error());
     for (const auto& each : *fetched) {
-      positions.committed[each.partition] = each.committed.offset.value();
+      if (each.partition.index == group::kSubscriptionIndex) {
+        positions.subscribed.insert(each.partition.topic);
+      } else {
+        positions.committed[each.partition] = each.committed.offset.value();
+      }
     }
     co_return positions;
   }
+  positions.gets_aborted_records =
+      !metadata::ShareGroupConfigOf(with.desk->image(), id).reads_committed;
   const auto described = co_await Ask(with, id, coordinator::share::DescribeOffsets{});
   if (!described) co_return std::unexpected(described.error());
   for (const auto& [partition, progress, leader_epoch] : *described) {
@@ -159,18 +186,24 @@ host::Task<Answer<v1::Group>> Get(Coordination with, v1::GetGroupRequest request
       readers[each] = AsText(member.id);
     }
   }
-  if (!positions->is_share_group) AddOtherPartitions(with.desk->image(), committed);
-  const Ranges ranges = co_await FindRanges(with, committed, kEnd);
+  const metadata::Image image = with.desk->image();
+  for (const std::string& topic : positions->subscribed)
+    committed.try_emplace({topic, 0}, kUnknown);
+  if (!positions->is_share_group) AddOtherPartitions(image, committed);
+  const metrics::LagSurvey survey =
+      co_await coordinator::SurveyLag(with.peers, positions->ReadersOf(image, committed));
   for (const auto& [partition, offset] : committed) {
-    const auto range = ranges.find(partition);
-    const bool is_known = range != ranges.end();
+    const auto range = survey.ranges.find(partition.IdIn(image).value_or(PartitionId()));
+    const bool is_known = range != survey.ranges.end();
     v1::Group::Position* position = out.add_positions();
     position->set_topic(partition.topic);
     position->set_partition(partition.index);
     position->set_committed(offset);
     position->set_log_start(is_known ? range->second.log_start.value() : kUnknown);
     position->set_high_watermark(is_known ? range->second.high_watermark.value() : kUnknown);
-    position->set_lag(is_known ? positions->Lag(partition, range->second) : kUnknown);
+    const metrics::Lag lag = positions->LagIn(image, partition, survey);
+    position->set_lag(lag.records);
+    metrics::AddCaveatOf(lag, "lag", *position);
     position->set_member_id(readers[partition]);
   }
   co_return out;
@@ -241,7 +274,7 @@ host::Task<Answer<Ranges>> Destinations(Coordination with, v1::SeekGroupRequest 
                        Concat("the offset for ", name, " must be in the range ",
                               range.log_start.value(), " to ", range.high_watermark.value()));
     }
-    range = {range.log_start, offset};
+    range.high_watermark = offset;
   }
   co_return found;
 }
@@ -259,22 +292,29 @@ void PinDestinations(const metadata::Image& image, Ranges& destinations, consent
     const std::string name = PlaceOf(partition);
     const Offset shown(plan.Pin("offset " + name, range.high_watermark.value()));
     range.high_watermark = std::min(range.high_watermark, std::max(shown, range.log_start));
-    range.trailing_markers =
-        static_cast<int32_t>(plan.Pin("markers " + name, range.trailing_markers));
   }
 }
 
-std::map<std::string, SeekCost> CostsByTopic(const GroupPositions& positions,
-                                             const Ranges& destinations) {
+host::Task<std::map<std::string, SeekCost>> CostsByTopic(Coordination with,
+                                                         GroupPositions positions,
+                                                         Ranges destinations) {
+  const metadata::Image image = with.desk->image();
+  metrics::LogRanges ranges;
+  for (const auto& [partition, range] : destinations) {
+    ranges[partition.IdIn(image).value_or(PartitionId())] = range;
+  }
+  const metrics::LagSurvey passed = co_await coordinator::CountRecords(
+      with.peers, std::move(ranges), positions.ReadersOf(image, destinations));
   std::map<std::string, SeekCost> costs;
   for (const auto& [partition, range] : destinations) {
     SeekCost& sum = costs[partition.topic];
     const auto progress = positions.ProgressIn(partition);
-    const SeekCost cost = progress ? CostOfSeek(*progress, range) : SeekCost();
+    const int64_t unread = passed.LagOf(positions.ReaderOf(image, partition)).records;
+    const SeekCost cost = progress ? CostOfSeek(*progress, range, unread) : SeekCost();
     sum.skipped += cost.skipped;
     sum.repeated += cost.repeated;
   }
-  return costs;
+  co_return costs;
 }
 
 host::Task<Answer<group::Verdicts>> StorePositions(Coordination with, std::string id,
@@ -339,7 +379,8 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
   auto after = co_await Destinations(with, request, *before);
   if (!after) co_return std::unexpected(after.error());
   PinDestinations(with.desk->image(), *after, *plan);
-  AddSeek({AsText(id), positions->is_share_group}, CostsByTopic(*positions, *after), *plan);
+  const auto costs = co_await CostsByTopic(with, *positions, *after);
+  AddSeek({AsText(id), positions->is_share_group}, costs, *plan);
   const auto effect = plan->Settle();
   if (!effect) co_return std::unexpected(effect.error());
   v1::SeekGroupResponse response;
@@ -363,10 +404,15 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
 
 // Nothing if a leader does not tell.
 host::Task<std::optional<int64_t>> DepthOfQueue(Coordination with, GroupPositions positions) {
-  const Ranges ranges = co_await FindRanges(with, positions.committed, kEnd);
-  if (ranges.size() < positions.committed.size()) co_return std::nullopt;
+  const metadata::Image image = with.desk->image();
+  const metrics::LagSurvey survey =
+      co_await coordinator::SurveyLag(with.peers, positions.ReadersOf(image, positions.committed));
   int64_t depth = 0;
-  for (const auto& [partition, range] : ranges) depth += positions.Lag(partition, range);
+  for (const auto& [partition, offset] : positions.committed) {
+    const metrics::Lag lag = positions.LagIn(image, partition, survey);
+    if (!lag.is_known()) co_return std::nullopt;
+    depth += lag.records;
+  }
   co_return depth;
 }
 

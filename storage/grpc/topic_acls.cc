@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "common/access/grpc/rules/requirement.h"
+#include "common/api/caveats.h"
 #include "common/edge/methods.h"
 #include "storage/grpc/coordinated.h"
 
@@ -31,7 +32,10 @@ void EraseIf(google::protobuf::RepeatedPtrField<Item>* items, Predicate predicat
 }
 
 void HideTopics(v1::Group& group, const IsHidden& is_hidden) {
+  const int all = group.positions_size();
   EraseIf(group.mutable_positions(), [&](const auto& each) { return is_hidden(each.topic()); });
+  if (group.positions_size() < all)
+    api::AddCaveat(group, "positions", api::kPartial, api::kHiddenTopicsReason);
 }
 
 void HideTopics(v1::Transaction& transaction, const IsHidden& is_hidden) {

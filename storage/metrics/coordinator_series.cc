@@ -54,9 +54,12 @@ void AddAssigned(const streams::GroupState& application, const metadata::Image& 
 void AddCommitted(const group::Offsets& offsets, const metadata::Image& image,
                   Positions& positions) {
   for (const auto& [name, committed] : offsets) {
-    const auto id = name.IdIn(image);
-    if (!id || committed.offset < Offset(0)) continue;
-    if (committed.topic.is_nil() || committed.topic == id->topic) positions[*id] = committed.offset;
+    const bool is_subscription = name.index == group::kSubscriptionIndex;
+    const auto id =
+        (is_subscription ? coordinator::TopicPartition{name.topic, 0} : name).IdIn(image);
+    if (!id || (!committed.topic.is_nil() && committed.topic != id->topic)) continue;
+    if (is_subscription) positions.emplace(*id, kNotCommitted);
+    if (committed.offset >= Offset(0)) positions[*id] = committed.offset;
   }
 }
 
@@ -69,7 +72,8 @@ void AddOtherPartitions(const metadata::Image& image, Positions& positions) {
   }
 }
 
-// By group, all partitions of the topics in which it has an assignment or an offset.
+// By group, all partitions of the topics in which it has an assignment, a subscription or an
+// offset.
 std::map<std::string, Positions> PositionsIn(const group::State& state,
                                              const metadata::Image& image) {
   std::map<std::string, Positions> all;
@@ -90,11 +94,11 @@ std::map<std::string, Positions> ByTopic(const Positions& positions, const metad
 }
 
 void PutLag(Sheet& sheet, const std::string& id, const std::string& topic,
-            const Positions& positions, const LogRanges& ranges, Detail detail) {
+            const Positions& positions, const LagSurvey& lags, Detail detail) {
   const Labels ours = {{"group", id}, {"topic", topic}};
   const Labels theirs = {{"consumergroup", id}, {"topic", topic}};
   const auto unknown = std::ranges::count_if(
-      positions, [&](const auto& each) { return !ranges.contains(each.first); });
+      positions, [&](const auto& each) { return !lags.ranges.contains(each.first); });
   sheet.Gauge("weir_group_lag_unknown_partitions",
               "Partitions whose high watermark is unknown; meanwhile the topic has no lag sum.",
               unknown, ours);
@@ -107,12 +111,16 @@ void PutLag(Sheet& sheet, const std::string& id, const std::string& topic,
                   "The sum of the group's committed offsets over all partitions.",
                   committed.value(), theirs);
     }
+    const Lag measured = lags.LagOf({partition, committed});
+    const Labels our_labels = WithPartition(ours, partition.index, detail);
+    if (!measured.kind().empty()) {
+      sheet.Caveat("weir_group_lag_records", measured.kind(), our_labels);
+    }
     // A sum that lacks a part would tell an autoscaler that the group has caught up.
-    if (detail == Detail::kTopics ? unknown > 0 : !ranges.contains(partition)) continue;
-    const int64_t lag = LagOf(committed, ranges.at(partition));
-    sheet.Gauge("weir_group_lag_records",
-                "Offsets below the high watermark that are neither committed nor deleted.", lag,
-                WithPartition(ours, partition.index, detail));
+    if (detail == Detail::kTopics ? unknown > 0 : !measured.is_known()) continue;
+    const int64_t lag = measured.records;
+    sheet.Gauge("weir_group_lag_records", "Records that the group has yet to read.", lag,
+                our_labels);
     sheet.Gauge("kafka_consumergroup_lag", "As weir_group_lag_records.", lag, labels);
     if (unknown == 0)
       sheet.Gauge("kafka_consumergroup_lag_sum", "As weir_group_lag_records, over all partitions.",
@@ -142,7 +150,7 @@ void PutGroups(Sheet& sheet, const group::State& state, const NodeReading& node,
     // Some have offsets, and never had a member.
     PutMembers(sheet, id, 0, 0);
     for (const auto& [topic, positions] : ByTopic(all, node.standing.image)) {
-      PutLag(sheet, id, topic, positions, node.ranges, detail);
+      PutLag(sheet, id, topic, positions, node.lags, detail);
     }
   }
 }
@@ -168,21 +176,16 @@ void PutTransactions(Sheet& sheet, const NodeReading& node) {
 
 }  // namespace
 
-std::map<NodeId, std::set<PartitionId>> ReadByGroups(const NodeReading& node) {
-  const metadata::Image& image = node.standing.image;
-  std::map<NodeId, std::set<PartitionId>> by_leader;
-  auto add = [&](const Positions& positions) {
-    for (const auto& [id, committed] : positions) {
-      by_leader[image.partitions.Find(id)->leader].insert(id);
-    }
-  };
+std::set<Reader> ReadersOfGroups(const NodeReading& node) {
+  std::set<Reader> readers;
   for (const ShardReading& shard : node.shards) {
     for (const group::State& state : shard.groups) {
-      for (const auto& [id, positions] : PositionsIn(state, image)) add(positions);
+      for (const auto& [id, positions] : PositionsIn(state, node.standing.image)) {
+        for (const auto& [partition, committed] : positions) readers.insert({partition, committed});
+      }
     }
   }
-  by_leader.erase(kNoNode);
-  return by_leader;
+  return readers;
 }
 
 void PutCoordinators(Sheet& sheet, const NodeReading& node, Detail detail) {

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumer lag, as the metrics and the admin API both show it. Pure.
+// Lag is the number of records that a reader will still get. Groups, queues and routes all use this
+// definition, in the metrics and in the admin API. Pure.
 #pragma once
 
-#include <algorithm>
+#include <compare>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string_view>
 
+#include "common/api/caveats.h"
 #include "common/base/ids.h"
 #include "proto/node/coordination.pb.h"
 
@@ -15,26 +19,71 @@ namespace weir::metrics {
 struct LogRange {
   Offset log_start;
   Offset high_watermark;
-  // The last so many offsets are transaction markers.
-  int32_t trailing_markers = 0;
+  // Each offset from here on is a record: there are neither transactions nor gaps.
+  Offset dense_from = Offset::Max();
+  Offset last_stable_offset = Offset::Max();
 };
 
-// Deleted records do not count. `committed` is negative for a group that has not committed: all
-// records count then. Many consumers commit the offset after their last record, so the markers that
-// follow it do not count either.
-inline int64_t LagOf(Offset committed, const LogRange& range) {
-  const Offset next = std::max(committed, range.log_start);
-  return std::max<int64_t>(0, range.high_watermark - next - range.trailing_markers);
+// As their leaders tell them; none where none does.
+using LogRanges = std::map<PartitionId, LogRange>;
+
+// Of the partition at `index` in the request. Nothing: its leader did not tell.
+std::optional<LogRange> RangeIn(const node::v1::FindOffsetsResponse& response, int index);
+
+struct Reader {
+  PartitionId partition;
+  // Negative for a group that has not committed.
+  Offset next;
+  // A group's isolation level is not known to the cluster, so only a queue can say this.
+  bool gets_aborted_records = false;
+  auto operator<=>(const Reader&) const = default;
+};
+
+struct Lag {
+  // Why the figure is not exact.
+  enum class Doubt : uint8_t {
+    kNone,
+    kUncounted,
+    kOpenTransaction,
+    kNoCommit,
+    kPastEnd,
+    kNoLeader,
+    kNotBegun,
+  };
+  static Lag Unknown(Doubt doubt) { return {-1, doubt}; }
+
+  bool is_known() const { return records >= 0; }
+  // Those of a caveat. They are empty if the figure is exact.
+  std::string_view kind() const;
+  std::string_view reason() const;
+
+  int64_t records = 0;
+  Doubt doubt = Doubt::kNone;
+  bool operator==(const Lag&) const = default;
+};
+
+template <class Message>
+void AddCaveatOf(const Lag& lag, std::string_view field, Message& message) {
+  if (lag.doubt != Lag::Doubt::kNone) api::AddCaveat(message, field, lag.kind(), lag.reason());
 }
 
-// Of the partition at `index` in a request for high watermarks. Nothing: its leader did not tell.
-inline std::optional<LogRange> RangeIn(const node::v1::FindOffsetsResponse& response, int index) {
-  if (index >= response.offsets_size() || response.offsets(index) < 0) return std::nullopt;
-  // An older leader sends no start.
-  const int64_t start = index < response.log_starts_size() ? response.log_starts(index) : 0;
-  const int32_t markers =
-      index < response.trailing_markers_size() ? response.trailing_markers(index) : 0;
-  return LogRange{Offset(start), Offset(response.offsets(index)), markers};
-}
+// What the leaders of partitions have said about some readers.
+struct LagSurvey {
+  struct Span {
+    Offset first;
+    Offset end;
+  };
+
+  // The offsets whose records the leader has to count. Nothing if arithmetic tells their number.
+  std::optional<Span> SpanToCount(const Reader& reader) const;
+
+  Lag LagOf(const Reader& reader) const;
+  // A queue has read up to `frontier`, and has not finished so many records from `start` on.
+  Lag DepthOf(const Reader& frontier, Offset start, int64_t unfinished_count) const;
+
+  LogRanges ranges = {};
+  // The records in each reader's SpanToCount.
+  std::map<Reader, Lag> counts = {};
+};
 
 }  // namespace weir::metrics

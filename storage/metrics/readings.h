@@ -58,14 +58,11 @@ struct ShardReading {
   uint64_t mended_bytes = 0;
 };
 
-// As their leaders tell them; none where none does.
-using LogRanges = std::map<PartitionId, LogRange>;
-
 struct NodeReading {
   Standing standing;
   WallTime at;
   std::vector<ShardReading> shards = {};
-  LogRanges ranges = {};
+  LagSurvey lags = {};
 };
 
 }  // namespace weir::metrics

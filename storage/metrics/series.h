@@ -23,8 +23,8 @@ void PutTopics(Sheet& sheet, const NodeReading& node, Detail detail);
 
 void PutCoordinators(Sheet& sheet, const NodeReading& node, Detail detail);
 
-// Whose log ranges the last of them needs, by who leads them.
-std::map<NodeId, std::set<PartitionId>> ReadByGroups(const NodeReading& node);
+// Those whose lag the last of them needs.
+std::set<Reader> ReadersOfGroups(const NodeReading& node);
 
 using telemetry::WithPartition;
 

@@ -15,7 +15,7 @@
 #include "common/host/sleep.h"
 #include "proto/node/load.pb.h"
 #include "storage/coordinator/coordinators.h"
-#include "storage/coordinator/log_ranges.h"
+#include "storage/coordinator/lag_survey.h"
 #include "storage/log/files.h"
 #include "storage/metrics/series.h"
 #include "storage/partition/proto_ids.h"
@@ -210,12 +210,11 @@ host::Task<telemetry::Reading> Scrape(host::Host host, std::vector<Shard*> shard
   const WallTime now{host.clock.WallNow().ms - standing.tally.clock_ahead_ms.value_or(0)};
   auto node = std::make_shared<metrics::NodeReading>(std::move(standing), now);
   node->shards = co_await ReadAll(host.strand, shards);
-  auto wanted = co_await host::Computed(host.work, [node] { return metrics::ReadByGroups(*node); });
-  std::set<PartitionId> partitions;
-  for (auto& [leader, led] : wanted) partitions.merge(led);
-  if (!partitions.empty()) {
-    node->ranges = co_await coordinator::FindLogRanges(&shards.front()->coordinators()->peers(),
-                                                       std::move(partitions), -1, kPatience);
+  auto readers =
+      co_await host::Computed(host.work, [node] { return metrics::ReadersOfGroups(*node); });
+  if (!readers.empty()) {
+    node->lags = co_await coordinator::SurveyLag(&shards.front()->coordinators()->peers(),
+                                                 std::move(readers), kPatience);
   }
   std::vector<telemetry::Reading> features;
   if (shards.front()->clients() != nullptr)

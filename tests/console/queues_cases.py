@@ -77,6 +77,14 @@ class Queues(ConsoleCase):
         browser.submit("Purge queue")
         browser.see_stat("Depth", "40")
 
+    def test_records_that_a_trim_deletes_do_not_pass_for_processed(self) -> None:
+        self.create_queue("queue-trimmed", "queue-trimmed-jobs", [str(n) for n in range(9)])
+        self.receive()
+        self.cluster.sh(f"weir topic trim {self.topic} --partition 0 --before 7 --yes")
+        self.open("queues/queue-trimmed")
+        self.browser.see("has deleted 7 records before the queue had finished them")
+        self.browser.row("Partitions", {"Depth": "2", "Expired": "7"})
+
     def test_a_reset_counts_the_accepted_records_behind_an_unfinished_one(self) -> None:
         browser = self.browser
         self.create_queue("queue-gaps", "queue-gaps-jobs", list("abcdef"))
@@ -115,13 +123,15 @@ class Queues(ConsoleCase):
         self.create_topic("dlq.queue-mails", configs=accepts)
         eventually(lambda: self.assertEqual(self.depth(), "0"))
         self.open("queues/queue-mailers")
-        browser.see_stat("Dead letters", "1")
+        browser.see_stat("Dead letters", "≤ 1")
         browser.click("Redrive")
         browser.see("This sends 1 dead letter from dlq.queue-mails")
         self.assertIn("POSSIBLE", self.cluster.sh(f"{browser.command()} --dry-run"))
         browser.submit("Redrive dead letters")
         self.addCleanup(self.delete_group, "__redrive.queue-mailers")
         self.assertEqual(base64.b64decode(self.receive()["value"]), b"bounced")
+        browser.see_stat("Dead letters", "0")
+        browser.see("Waiting, of 1 so far")
         browser.click("Redrive")
         browser.see("has no dead letters left")
 

@@ -97,6 +97,17 @@ class Transactions(ConsoleCase):
             self.browser.see(f"A transaction is open in {topic}/0 from offset 0")
         self.cluster.sh("weir group delete waiting --yes")
 
+    def test_a_route_behind_an_open_transaction_has_a_lag_and_its_reason(self) -> None:
+        source, target = self.create_topic("held-source"), self.create_topic("held-target")
+        self.cluster.sh(f"weir route create held --source {source} --rule '{target}={{}}'")
+        self.addCleanup(self.api, "Routes/DeleteRoute", {"name": "routes/held"})
+        producer = self.begin("holding", source)
+        self.addCleanup(producer.abort_transaction, PATIENCE_S)
+        self.cluster.sh(f"seq 4 | weir produce {source}")
+        self.open("routes/held")
+        self.browser.see_stat("Lag", "≤ 5")
+        self.browser.see("An open transaction holds back")
+
     def test_a_group_says_that_not_all_of_its_topics_were_checked(self) -> None:
         topics = [self.create_topic(f"behind-{n}", replication_factor=1) for n in range(11)]
         for topic in topics:

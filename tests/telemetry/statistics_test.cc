@@ -234,6 +234,7 @@ TEST_F(Statistics, ListsGroupsWithTheirLag) {
   EXPECT_EQ(readers.unavailable_coordinator_count(), 0);
   ASSERT_EQ(readers.groups_size(), 1);
   EXPECT_EQ(readers.groups(0).lag(), 7);
+  EXPECT_FALSE(api::HasCaveat(readers.groups(0), "lag", api::kPartial));
   EXPECT_EQ(Groups("search: 'BILL'")->total_size(), 1);
   EXPECT_EQ(Groups("state: 'Stable'")->total_size(), 0);
 
@@ -282,6 +283,7 @@ TEST_F(Statistics, ShowsOnlyWhatTheCallerMayDescribe) {
   const auto groups = Groups("", "alice").value();
   ASSERT_EQ(groups.total_size(), 1);
   EXPECT_EQ(groups.groups(0).lag(), 3);
+  EXPECT_TRUE(api::HasCaveat(groups.groups(0), "lag", api::kPartial));
   EXPECT_EQ(groups.groups(0).topic_count(), 1);
   const auto lag = Lag("name: 'groups/billing'", "alice").value();
   EXPECT_EQ(lag.history(0).lag(), 3);

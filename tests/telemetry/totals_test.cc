@@ -342,6 +342,15 @@ TEST_F(Totals, ShowTheLagOfAClassicGroupThatNeverCommitted) {
   EXPECT_EQ(Lag(), 3);
   EXPECT_FALSE(
       Nodes().contains(R"(kafka_consumergroup_current_offset{consumergroup="g",topic="orders"})"));
+
+  // The member's session times out, and then the coordinator restarts.
+  Run(std::chrono::minutes(25));
+  cluster_.Kill(node);
+  Restart(node);
+  EXPECT_EQ(Nodes().at(R"(weir_group_members{group="g"})"), 0);
+  EXPECT_EQ(Lag(), 3);
+  EXPECT_TRUE(Nodes().contains(R"(weir_figure_caveat{group="g",topic="orders",)"
+                               R"(metric="weir_group_lag_records",kind="upper_bound"})"));
 }
 
 TEST_F(Totals, ShowTheLagOfAConsumerGroupThatNeverCommitted) {
@@ -355,6 +364,10 @@ TEST_F(Totals, ShowTheLagOfAConsumerGroupThatNeverCommitted) {
   join.topic_partitions.emplace();
   ASSERT_EQ(Ask<ConsumerGroupHeartbeatApi>(node, join).response.error_code, 0);
   EXPECT_EQ(Lag(), 4);
+  const ConsumerGroupHeartbeatRequest leave{.group_id = "g", .member_id = "m", .member_epoch = -1};
+  ASSERT_EQ(Ask<ConsumerGroupHeartbeatApi>(node, leave).response.error_code, 0);
+  EXPECT_EQ(Lag(), 4);
+  EXPECT_TRUE(Ask<OffsetFetchApi>(node, {.group_id = "g"}, 7).response.topics.empty());
 }
 
 TEST_F(Totals, ShowNoLagRatherThanAPartOfIt) {

@@ -97,6 +97,7 @@ Findings FeaturesStandApart(const Tree& tree) {
 const std::vector<std::string>& PureFolders() {
   static const std::vector<std::string> kPure = {
       "client/core",
+      "common/api/caveats.h",
       "common/api/responses.h",
       "common/codec",
       "common/collections",
@@ -130,6 +131,8 @@ const std::vector<std::string>& PureFolders() {
       "storage/log/evicted_producers.h",
       "storage/log/retention.h",
       "storage/log/transactions.h",
+      "storage/metrics/lag.cc",
+      "storage/metrics/lag.h",
       "storage/partition/proto_ids.h",
       "storage/features/consent/core",
       "storage/internal_client/record_count.h",

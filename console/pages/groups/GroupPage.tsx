@@ -5,6 +5,7 @@ import type { GetGroupLagResponse, GetGroupLagResponse_Partition, Group } from "
 import { useQuery, useSteady } from "../../api/query";
 import { NONE, compact, count, duration, plural } from "../../text/format";
 import { Chart } from "../../ui/Chart";
+import { Caveats, Figure } from "../../ui/Figure";
 import { Card, Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
@@ -13,7 +14,7 @@ import type { Column } from "../../ui/Table";
 import { OpenTransactionNotice } from "../transactions/OpenTransactionNotice";
 import { DeleteGroupButton } from "./DeleteGroup";
 import { DeleteOffsetsButton } from "./DeleteOffsets";
-import { GroupState, Lag } from "./GroupTable";
+import { GroupState } from "./GroupTable";
 import { Members } from "./Members";
 import { ResetOffsetsButton } from "./ResetOffsets";
 import { ShiftOffsetsButton } from "./ShiftOffsets";
@@ -41,7 +42,12 @@ function partitionColumns(group: Group): Column<Partition>[] {
     { title: "Partition", isNumeric: true, cell: (row) => row.partition },
     { title: "Committed offset", isNumeric: true, cell: (row) => count(row.committed) },
     { title: "End offset", isNumeric: true, cell: (row) => count(row.high_watermark) },
-    { title: "Lag", sortBy: "lag", isNumeric: true, cell: (row) => <Lag lag={row.lag} /> },
+    {
+      title: "Lag",
+      sortBy: "lag",
+      isNumeric: true,
+      cell: (row) => <Figure of={row} field="lag" />,
+    },
     { title: "Time lag", isNumeric: true, cell: (row) => <TimeLag partition={row} /> },
     {
       title: "Consumer",
@@ -75,16 +81,12 @@ function GroupStats({ group, lag }: { group: Group; lag: GetGroupLagResponse }):
     <Stats>
       <Stat
         label="Lag"
-        value={lag.lag === "-1" ? "Unknown" : count(lag.lag)}
-        detail={
-          lag.partitions.some((each) => each.lag !== "0" && each.committed === "-1")
-            ? "Some partitions have no committed offset"
-            : `Unread records in ${plural(lag.topics.length, "topic")}`
-        }
+        value={<Figure of={lag} field="lag" />}
+        detail={`Unread records in ${plural(lag.topics.length, "topic")}`}
       />
       <Stat
         label="Time lag"
-        value={oldest > 0 ? duration(oldest) : NONE}
+        value={oldest > 0 ? duration(oldest) : ages.includes(-1) ? "Unknown" : NONE}
         detail={isPartial ? "Highest known on this page" : "Age of the oldest unread record"}
       />
       <Stat
@@ -174,6 +176,7 @@ export function GroupPage({ id }: { id: string }): JSX.Element {
                 isPartial={data.lag !== "0" && data.partitions.length < data.total_size}
                 consequence="Consumers with isolation.level=read_committed cannot read further until it ends."
               />
+              <Caveats of={[data]} />
               <GroupStats group={group.data} lag={data} />
               <LagChart lag={data} />
               <Tabs current={tab} tabs={tabs} />

@@ -5,6 +5,7 @@ import type { GroupStatistics } from "weir-api";
 
 import { useQuery, useSteady } from "../../api/query";
 import { NONE, count, plural } from "../../text/format";
+import { Figure } from "../../ui/Figure";
 import { Badge } from "../../ui/layout";
 import type { Tone } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
@@ -18,11 +19,6 @@ const TOPICS_SHOWN = 3;
 export function GroupState({ state }: { state: string }): JSX.Element {
   const tones: Record<string, Tone> = { Stable: "good", Empty: "neutral" };
   return <Badge tone={tones[state] ?? "warning"}>{state}</Badge>;
-}
-
-export function Lag({ lag }: { lag: string }): JSX.Element {
-  if (lag === "-1") return <span className="muted">Unknown</span>;
-  return <span className={lag === "0" ? "muted" : undefined}>{count(lag)}</span>;
 }
 
 // `total` also counts the topics that are not given.
@@ -78,7 +74,7 @@ const COLUMNS: Column<GroupStatistics>[] = [
     isNumeric: true,
     cell: (group) => count(group.member_count),
   },
-  { title: "Lag", isNumeric: true, cell: (group) => <Lag lag={group.lag} /> },
+  { title: "Lag", isNumeric: true, cell: (group) => <Figure of={group} field="lag" /> },
 ];
 
 interface GroupTableProps {

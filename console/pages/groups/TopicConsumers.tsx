@@ -8,7 +8,7 @@ import { NewGroupButton } from "./ResetOffsets";
 export function TopicConsumers({ topic }: { topic: string }): JSX.Element {
   const empty = (
     <Empty icon="groups" title="No consumer group reads this topic">
-      A group appears here once it has a member or a committed offset in the topic.
+      A group appears here once it has subscribed to the topic, or has committed an offset in it.
     </Empty>
   );
   return (

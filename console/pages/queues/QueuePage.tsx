@@ -7,6 +7,7 @@ import { NONE, count, plural } from "../../text/format";
 import { weir } from "../../text/shell";
 import { ActionButton } from "../../ui/actions";
 import { Command } from "../../ui/Command";
+import { Caveats, Figure } from "../../ui/Figure";
 import { Badge, Card, Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded, Notice } from "../../ui/states";
@@ -52,6 +53,13 @@ function Problems({ backlog }: { backlog: Backlog }): JSX.Element {
           <bdi>{backlog.dead_letter_error}</bdi>
         </Notice>
       )}
+      {backlog.expired_count !== "0" && (
+        <Notice tone="warning">
+          Retention or a trim has deleted {plural(backlog.expired_count, "record")} before the queue
+          had finished them.
+        </Notice>
+      )}
+      <Caveats of={[backlog]} />
       {backlog.bad_header_error && (
         <Notice tone="warning">
           The queue delivered {plural(backlog.bad_header_count, "record")} without a delay because
@@ -62,35 +70,49 @@ function Problems({ backlog }: { backlog: Backlog }): JSX.Element {
   );
 }
 
-function DeadLetterTopic({ queue }: { queue: Queue }): JSX.Element {
+function DeadLetters({ queue }: { queue: Queue }): JSX.Element {
+  const { caveats, waiting_dead_letters } = queue;
+  const backlog = backlogOf(queue);
   const topic = queue.settings.find(({ key }) => key === DEAD_LETTER_TOPIC)?.value;
-  if (topic === undefined) return <>Written so far</>;
-  if (topic === "") return <>No dead-letter topic</>;
+  if (waiting_dead_letters === undefined) {
+    return <Stat label="Dead letters" value={NONE} detail="No dead-letter topic" />;
+  }
   return (
-    <>
-      So far, in <a href={href(["topics", topic])}>{topic}</a>
-    </>
+    <Stat
+      label="Dead letters"
+      value={<Figure of={{ caveats, waiting_dead_letters }} field="waiting_dead_letters" />}
+      detail={
+        <>
+          Waiting, of {count(backlog.dead_letter_count)} so far
+          {topic && (
+            <>
+              {" "}
+              in <a href={href(["topics", topic])}>{topic}</a>
+            </>
+          )}
+        </>
+      }
+      tone={backlog.dead_letter_error ? "bad" : "neutral"}
+    />
   );
 }
 
 function QueueStats({ queue }: { queue: Queue }): JSX.Element {
   const backlog = backlogOf(queue);
-  const known = (figure: string): string => (figure === "-1" ? "Unknown" : count(figure));
   return (
     <Stats>
       <Stat
         label="Depth"
-        value={known(backlog.depth)}
+        value={<Figure of={backlog} field="depth" />}
         detail={`Unfinished, ${count(backlog.delayed)} delayed`}
       />
-      <Stat label="In flight" value={known(backlog.in_flight)} detail="Locked by a consumer" />
-      <Stat label="Oldest" value={oldestAge(backlog)} detail="Age of the oldest record" />
       <Stat
-        label="Dead letters"
-        value={count(backlog.dead_letter_count)}
-        detail={<DeadLetterTopic queue={queue} />}
-        tone={backlog.dead_letter_error ? "bad" : "neutral"}
+        label="In flight"
+        value={<Figure of={backlog} field="in_flight" />}
+        detail="Locked by a consumer"
       />
+      <Stat label="Oldest" value={oldestAge(backlog)} detail="Age of the oldest record" />
+      <DeadLetters queue={queue} />
     </Stats>
   );
 }

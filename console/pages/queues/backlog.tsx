@@ -3,8 +3,10 @@
 import type { Backlog } from "weir-api";
 
 import { NONE, duration } from "../../text/format";
+import { Figure } from "../../ui/Figure";
 import type { Column } from "../../ui/Table";
-import { Lag } from "../groups/GroupTable";
+
+type Counted = "depth" | "in_flight" | "delayed" | "dead_letter_count" | "expired_count";
 
 const EMPTY: Backlog = {
   depth: "0",
@@ -17,6 +19,7 @@ const EMPTY: Backlog = {
   bad_header_count: "0",
   bad_header_error: "",
   expired_count: "0",
+  caveats: [],
 };
 
 export function backlogOf(owner: { backlog?: Backlog }): Backlog {
@@ -29,16 +32,17 @@ export function oldestAge({ depth, oldest_age_ms: age }: Backlog): string {
 }
 
 export function backlogColumns<T extends { backlog?: Backlog }>(): Column<T>[] {
-  const figure = (title: string, field: keyof Backlog): Column<T> => ({
+  const figure = (title: string, field: Counted): Column<T> => ({
     title,
     isNumeric: true,
-    cell: (row) => <Lag lag={backlogOf(row)[field]} />,
+    cell: (row) => <Figure of={backlogOf(row)} field={field} />,
   });
   return [
     figure("Depth", "depth"),
     figure("In flight", "in_flight"),
     figure("Delayed", "delayed"),
     { title: "Oldest", isNumeric: true, cell: (row) => oldestAge(backlogOf(row)) },
-    figure("Dead letters", "dead_letter_count"),
+    figure("Expired", "expired_count"),
+    figure("Dead letters so far", "dead_letter_count"),
   ];
 }

@@ -4,6 +4,7 @@ import type { GetRouteResponse, Route, RoutePartition, RouteRule } from "weir-ap
 
 import { useQuery } from "../../api/query";
 import { NONE, count, plural, timestamp } from "../../text/format";
+import { Caveats, Figure } from "../../ui/Figure";
 import { Card, Details, Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded, Notice } from "../../ui/states";
@@ -11,7 +12,7 @@ import { PAGE_SIZE, SkipPager, Table, useSkip } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 import { TestResults } from "./PatternTest";
 import { RouteActions } from "./RouteActions";
-import { RouteState, TopicList, lagOf } from "./routeParts";
+import { RouteState, TopicList } from "./routeParts";
 
 const TABS = { rules: "Rules", partitions: "Partitions", records: "Recent records" };
 
@@ -35,7 +36,7 @@ function figure(
 const PARTITION_COLUMNS: Column<RoutePartition>[] = [
   { title: "Partition", cell: ({ partition }) => partition },
   figure("Position", ({ position }) => position),
-  figure("Lag", ({ lag }) => lag),
+  { title: "Lag", isNumeric: true, cell: (row) => <Figure of={row} field="lag" /> },
   figure("Matched", ({ counts }) => counts?.matched),
   figure("Unmatched", ({ counts }) => counts?.unmatched),
   figure("Not JSON", ({ counts }) => counts?.invalid),
@@ -55,6 +56,7 @@ function Problems({ route }: { route: Route }): JSX.Element {
           The route waits: {route.stuck_reason}. {route.next_step && `${route.next_step}.`}
         </Notice>
       )}
+      <Caveats of={[route]} />
       {rejected !== "0" && (
         <Notice tone="warning">
           It has skipped {plural(rejected, "record")} that it could not copy.
@@ -73,7 +75,7 @@ function Figures({ route }: { route: Route }): JSX.Element {
   const { matched = "0", unmatched = "0", invalid = "0" } = route.counts ?? {};
   return (
     <Stats>
-      <Stat label="Lag" value={lagOf(route)} detail="Records yet to route" />
+      <Stat label="Lag" value={<Figure of={route} field="lag" />} detail="Records yet to route" />
       <Stat label="Matched" value={count(matched)} detail="Copied to a target" />
       <Stat label="Unmatched" value={count(unmatched)} detail="No rule applied" />
       <Stat

@@ -7,6 +7,7 @@ import { fillPage } from "../../api/pages";
 import { useLoad, useSteady } from "../../api/query";
 import { count, idOf } from "../../text/format";
 import { Search } from "../../ui/controls";
+import { Figure } from "../../ui/Figure";
 import { Card, Page, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
@@ -15,7 +16,7 @@ import type { Column } from "../../ui/Table";
 import { CreateRouteButton } from "./CreateRouteButton";
 import { PatternTest } from "./PatternTest";
 import { RoutePage } from "./RoutePage";
-import { RouteState, TopicList, lagOf } from "./routeParts";
+import { RouteState, TopicList } from "./routeParts";
 
 const COLUMNS: Column<Route>[] = [
   { title: "Route", cell: ({ name }) => <a href={href(["routes", idOf(name)])}>{idOf(name)}</a> },
@@ -28,7 +29,7 @@ const COLUMNS: Column<Route>[] = [
     ),
   },
   { title: "Rules", isNumeric: true, cell: ({ rules }) => count(rules.length) },
-  { title: "Lag", isNumeric: true, cell: lagOf },
+  { title: "Lag", isNumeric: true, cell: (route) => <Figure of={route} field="lag" /> },
 ];
 
 function NoRoutes({ isFiltered }: { isFiltered: boolean }): JSX.Element {

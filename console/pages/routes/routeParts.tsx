@@ -19,11 +19,6 @@ export function RouteState({ route }: { route: Route }): JSX.Element {
   return <Badge tone="good">Running</Badge>;
 }
 
-// A sum that lacks partitions would pass for a small lag.
-export function lagOf(route: Route): string {
-  return route.unknown_partition_count > 0 ? "Unknown" : count(route.lag);
-}
-
 // Empty and repeated names are left out.
 export function TopicList({ topics }: { topics: string[] }): JSX.Element {
   const distinct = [...new Set(topics.filter(Boolean))];

@@ -18,6 +18,7 @@
 #include "storage/features/queues/calls.h"
 #include "storage/features/queues/core/backlog.h"
 #include "storage/features/queues/redriver.h"
+#include "storage/features/queues/waiting_dead_letters.h"
 #include "storage/internal_client/lookups.h"
 
 namespace weir::queues {
@@ -29,8 +30,8 @@ using node::v1::MeasureQueuesResponse;
 using security::Operation;
 using security::Resource;
 
-// The coordinator calls the leaders three times.
-constexpr Duration kMeasureTimeout = 4 * coordinator::Peers::kPollPatience;
+// The coordinator calls the leaders up to four times.
+constexpr Duration kMeasureTimeout = 5 * coordinator::Peers::kPollPatience;
 // A call's last read and write may both have to wait.
 constexpr Duration kRedriveTimeout = std::chrono::seconds(30);
 constexpr int64_t kRedriveBytesMax = 256 << 20;
@@ -132,6 +133,7 @@ void QueueAdmin::Summarize(const host::Caller& caller, v1::Queue& queue) const {
       AddBacklog(each.backlog(), total);
     } else {
       hidden.insert(each.topic());
+      api::AddCaveat(total, "", api::kPartial, api::kHiddenTopicsReason);
     }
   }
   auto hide = [&](auto& items) {
@@ -225,6 +227,14 @@ host::Task<Answer<v1::Queue>> QueueAdmin::Get(host::Caller caller, v1::GetQueueR
   Summarize(caller, *queue);
   if (core_.access->Allows(caller, Operation::kDescribeConfigs, Resource::Group(*group))) {
     PutSettings(core_.image(), *group, *queue);
+  }
+  const std::string dead_letters =
+      metadata::ShareGroupConfigOf(core_.image(), *group).dead_letter_topic;
+  if (dead_letters.empty()) co_return queue;
+  if (access::MayDescribe(*core_.access, caller, Resource::Topic(dead_letters))) {
+    co_await AddWaitingDeadLetters(core_.peers, *group, dead_letters, &*queue);
+  } else {
+    MarkDeadLettersUnknown("You are not allowed to DESCRIBE the dead-letter topic.", *queue);
   }
   co_return queue;
 }

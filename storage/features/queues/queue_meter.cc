@@ -8,7 +8,7 @@
 #include "common/edge/serve.h"
 #include "common/host/sleep.h"
 #include "common/metadata/internal_topics.h"
-#include "storage/coordinator/log_ranges.h"
+#include "storage/coordinator/lag_survey.h"
 #include "storage/features/queues/calls.h"
 #include "storage/internal_client/lookups.h"
 #include "storage/partition/proto_ids.h"
@@ -39,13 +39,13 @@ admin::v1::Queue QueueOf(const StoredQueue& queue, const LeaderReports& reports,
     admin::v1::Backlog backlog = BacklogOf(queue, each, reports, now);
     AddBacklog(backlog, *out.mutable_topics()->rbegin()->mutable_backlog());
     if (!wants_details) continue;
-    const auto range = reports.ranges.find(each.id);
+    const auto range = reports.lags.ranges.find(each.id);
     admin::v1::Queue::Partition& partition = *out.add_partitions();
     partition.set_topic(each.topic);
     partition.set_partition(each.id.index.value());
     partition.set_start_offset(each.progress ? each.progress->start_offset.value() : kUnknown);
     partition.set_high_watermark(
-        range == reports.ranges.end() ? kUnknown : range->second.high_watermark.value());
+        range == reports.lags.ranges.end() ? kUnknown : range->second.high_watermark.value());
     *partition.mutable_backlog() = std::move(backlog);
   }
   if (wants_details) PutMembers(queue.state, out);
@@ -134,20 +134,18 @@ host::Task<std::vector<admin::v1::Queue>> QueueMeter::Measure(Groups groups, boo
   if (groups.empty()) co_return std::vector<admin::v1::Queue>();
   std::vector<StoredQueue> stored;
   auto read = [&, image = core_.image()] {
-    std::set<PartitionId> all;
+    std::set<metrics::Reader> all;
     for (const auto& [id, state] : groups) {
       stored.push_back(StoredQueueOf(image, id, state));
-      for (const StoredPartition& each : stored.back().partitions) all.insert(each.id);
+      for (const StoredPartition& each : stored.back().partitions)
+        all.insert(ReaderOf(stored.back(), each));
     }
     return all;
   };
-  std::set<PartitionId> partitions = co_await host::Computed(core_.host.work, std::move(read));
+  std::set<metrics::Reader> readers = co_await host::Computed(core_.host.work, std::move(read));
   // The later steps leave out the leaders that did not respond to the first.
   LeaderReports reports;
-  const auto ranges = co_await coordinator::FindLogRanges(core_.peers, std::move(partitions),
-                                                          /*timestamp_ms=*/-1, timeout);
-  for (const auto& [id, range] : ranges)
-    reports.ranges[id] = {range.log_start, range.high_watermark, range.trailing_markers};
+  reports.lags = co_await coordinator::SurveyLag(core_.peers, std::move(readers), timeout);
   co_await AddViews(stored, timeout, reports);
   co_await AddTimestamps(stored, reports);
   const WallTime now = core_.host.clock.WallNow();
@@ -167,7 +165,7 @@ host::Task<void> QueueMeter::AddViews(const std::vector<StoredQueue>& queues, Du
   for (const StoredQueue& queue : queues) request.add_group_ids(queue.group);
   std::map<NodeId, node::v1::GetLeaderViewsRequest> requests;
   std::map<NodeId, std::vector<PartitionId>> led;
-  for (const auto& [id, range] : reports.ranges) led[core_.peers->LeaderOf(id)].push_back(id);
+  for (const auto& [id, range] : reports.lags.ranges) led[core_.peers->LeaderOf(id)].push_back(id);
   for (const auto& [leader, partitions] : led) requests[leader] = request;
   const auto responses =
       co_await core_.peers->AskEach(node::v1::NodeQueues::kGetLeaderViews, requests, timeout);

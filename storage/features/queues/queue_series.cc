@@ -12,6 +12,11 @@ using telemetry::Sheet;
 
 // A figure that is unknown has no series: 0 would tell an autoscaler that the queue is empty.
 void PutBacklog(Sheet& sheet, const admin::v1::Backlog& backlog, const Labels& labels) {
+  for (const admin::v1::Caveat& caveat : backlog.caveats()) {
+    const bool is_depth = caveat.field() == "depth";
+    sheet.Caveat(is_depth ? "weir_queue_depth_records" : "weir_queue_in_flight_records",
+                 caveat.kind(), labels);
+  }
   if (backlog.depth() >= 0) {
     sheet.Gauge("weir_queue_depth_records",
                 "Records that the queue has not finished, including those in flight and delayed. "

@@ -2,9 +2,11 @@
 #include "storage/features/routes/progress.h"
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "storage/coordinator/lag_survey.h"
 #include "storage/features/routes/methods.h"
 
 namespace weir::route {
@@ -65,6 +67,28 @@ host::Task<std::vector<RouteProgress>> CollectProgress(coordinator::Peers* peers
     for (RouteProgress& each : of_leader) all.at(each.partition()) = std::move(each);
   }
   co_return all;
+}
+
+host::Task<std::vector<MeasuredProgress>> MeasureProgress(coordinator::Peers* peers,
+                                                          metadata::Route route) {
+  const metadata::Topic* source = peers->image().TopicNamed(route.source);
+  const auto reader_of = [topic = source == nullptr ? TopicId()
+                                                    : source->id](const RouteProgress& each) {
+    return metrics::Reader{{topic, PartitionIndex(each.partition())}, Offset(each.position())};
+  };
+  std::vector<RouteProgress> partitions = co_await CollectProgress(peers, std::move(route));
+  std::set<metrics::Reader> readers;
+  for (const RouteProgress& each : partitions) {
+    if (each.position() >= 0) readers.insert(reader_of(each));
+  }
+  const metrics::LagSurvey survey = co_await coordinator::SurveyLag(peers, std::move(readers));
+  std::vector<MeasuredProgress> measured;
+  measured.reserve(partitions.size());
+  for (RouteProgress& each : partitions) {
+    const metrics::Lag lag = survey.LagOf(reader_of(each));
+    measured.push_back({std::move(each), lag});
+  }
+  co_return measured;
 }
 
 }  // namespace weir::route

@@ -9,6 +9,7 @@
 #include "common/metadata/route.h"
 #include "proto/node/routing.pb.h"
 #include "storage/coordinator/peers.h"
+#include "storage/metrics/lag.h"
 
 namespace weir::route {
 
@@ -16,5 +17,14 @@ namespace weir::route {
 // leader does not respond has position -1, and a `stuck_reason` that says so.
 host::Task<std::vector<node::v1::RouteProgress>> CollectProgress(coordinator::Peers* peers,
                                                                  metadata::Route route);
+
+struct MeasuredProgress {
+  node::v1::RouteProgress progress;
+  metrics::Lag lag;
+};
+
+// The same, with the number of records that each partition has left.
+host::Task<std::vector<MeasuredProgress>> MeasureProgress(coordinator::Peers* peers,
+                                                          metadata::Route route);
 
 }  // namespace weir::route

@@ -2,11 +2,12 @@
 // What one shard knows of a route, for metrics. A value.
 #pragma once
 
-#include <cstdint>
 #include <string>
+#include <vector>
 
 #include "common/base/time.h"
 #include "proto/node/routing.pb.h"
+#include "storage/metrics/lag.h"
 
 namespace weir::route {
 
@@ -14,7 +15,9 @@ struct RouteReading {
   std::string name;
   // Since the process started.
   node::v1::RouteCounts totals;
-  int64_t lag = 0;
+  // Those of its partitions with a known position.
+  std::vector<metrics::Reader> readers = {};
+  bool has_unknown_position = false;
   Duration stuck_for{};
 };
 

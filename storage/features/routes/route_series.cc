@@ -11,10 +11,20 @@ namespace {
 
 using telemetry::Sheet;
 
-void PutRouteSums(Sheet& sheet, const RouteReading& route) {
+// A sum that lacks a part would pass for a small lag, so it has no series.
+void PutRouteLag(Sheet& sheet, const std::string& route, const std::vector<metrics::Lag>& parts) {
+  int64_t sum = 0;
+  for (const metrics::Lag& lag : parts) {
+    sum += lag.records;
+    if (!lag.kind().empty()) sheet.Caveat("weir_route_lag_records", lag.kind(), {{"route", route}});
+  }
+  if (!std::ranges::all_of(parts, &metrics::Lag::is_known)) return;
   sheet.Gauge("weir_route_lag_records",
-              "Offsets that a route has yet to copy, in the source partitions that it leads.",
-              route.lag, {{"route", route.name}});
+              "Records that a route has yet to copy, in the source partitions that it leads.", sum,
+              {{"route", route}});
+}
+
+void PutRouteSums(Sheet& sheet, const RouteReading& route) {
   for (const auto& [result, count] : {std::pair("matched", route.totals.matched()),
                                       std::pair("unmatched", route.totals.unmatched()),
                                       std::pair("invalid", route.totals.invalid())}) {
@@ -32,15 +42,22 @@ void PutRouteSums(Sheet& sheet, const RouteReading& route) {
 
 }  // namespace
 
-void PutRoutes(Sheet& sheet, const std::vector<std::vector<RouteReading>>& shards) {
+void PutRoutes(Sheet& sheet, const std::vector<std::vector<RouteReading>>& shards,
+               const metrics::LagSurvey& lags) {
+  std::map<std::string, std::vector<metrics::Lag>> parts;
   std::map<std::string, Duration> stuck_for;
   for (const std::vector<RouteReading>& shard : shards) {
     for (const RouteReading& route : shard) {
       PutRouteSums(sheet, route);
+      std::vector<metrics::Lag>& own = parts[route.name];
+      for (const metrics::Reader& reader : route.readers) own.push_back(lags.LagOf(reader));
+      if (route.has_unknown_position)
+        own.push_back(metrics::Lag::Unknown(metrics::Lag::Doubt::kNoLeader));
       stuck_for[route.name] = std::max(stuck_for[route.name], route.stuck_for);
     }
   }
   for (const auto& [name, time] : stuck_for) {
+    PutRouteLag(sheet, name, parts[name]);
     sheet.Gauge("weir_route_stuck_seconds",
                 "How long a route has been unable to advance; 0 if it can, or is paused.", time,
                 {{"route", name}});

@@ -9,6 +9,7 @@
 
 namespace weir::route {
 
-void PutRoutes(telemetry::Sheet& sheet, const std::vector<std::vector<RouteReading>>& shards);
+void PutRoutes(telemetry::Sheet& sheet, const std::vector<std::vector<RouteReading>>& shards,
+               const metrics::LagSurvey& lags);
 
 }  // namespace weir::route

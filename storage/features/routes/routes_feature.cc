@@ -2,8 +2,10 @@
 #include "storage/features/routes/routes_feature.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "storage/coordinator/lag_survey.h"
 #include "storage/features/routes/access_rules.h"
 #include "storage/features/routes/admin/route_service.h"
 #include "storage/features/routes/route_backup.h"
@@ -57,11 +59,16 @@ access::RuleTable RoutesFeature::AccessRules() const { return route::AccessRules
 
 void RoutesFeature::ReportHealth(node::v1::HealthReport& report) { routes_->ReportStuck(report); }
 
-host::Task<telemetry::Reading> RoutesFeature::ReadMetrics(Duration /*patience*/) {
+host::Task<telemetry::Reading> RoutesFeature::ReadMetrics(Duration patience) {
   auto shards = co_await ReadShards([](RoutesFeature& shard) { return shard.routes_->Readings(); });
-  co_return [shards = std::move(shards)](telemetry::Sheet& sheet, telemetry::Detail) {
-    PutRoutes(sheet, shards);
-  };
+  std::set<metrics::Reader> readers;
+  for (const std::vector<RouteReading>& shard : shards) {
+    for (const RouteReading& route : shard)
+      readers.insert(route.readers.begin(), route.readers.end());
+  }
+  auto lags = co_await coordinator::SurveyLag(core_.peers, std::move(readers), patience);
+  co_return [shards = std::move(shards), lags = std::move(lags)](
+                telemetry::Sheet& sheet, telemetry::Detail) { PutRoutes(sheet, shards, lags); };
 }
 
 host::Task<Result<storage::BackupPart>> RoutesFeature::BackUp(metadata::Image image) {

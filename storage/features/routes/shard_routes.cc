@@ -295,8 +295,10 @@ std::vector<RouteReading> ShardRoutes::Readings() const {
     if (const auto& obstacle = entry->status.obstacle) {
       reading.stuck_for = shard_.host.clock.Now() - obstacle->since;
     }
-    for (const node::v1::RouteProgress& each : ProgressOf(created_in)) {
-      reading.lag += each.lag();
+    for (const auto& [id, router] : entry->routers) {
+      const node::v1::RouteProgress each = router.Progress();
+      if (each.position() >= 0) reading.readers.push_back({id, Offset(each.position())});
+      reading.has_unknown_position |= each.position() < 0;
       reading.stuck_for =
           std::max<Duration>(reading.stuck_for, std::chrono::milliseconds(each.stuck_for_ms()));
     }

@@ -101,16 +101,20 @@ host::Task<Answer<FindConsumerGroupsResponse>> GroupListService::FindConsumerGro
 }
 
 host::Task<void> GroupListService::DescribePage(std::vector<const GroupRow*> page,
-                                                TopicFilter shows,
+                                                std::string topic, TopicFilter shows,
                                                 ListGroupStatisticsResponse* response) {
   std::vector<host::Task<Answer<admin::v1::Group>>> calls;
   calls.reserve(page.size());
   for (const GroupRow* row : page) {
     calls.push_back(DescribeGroup(core_.peers, row->id, coordinator::Peers::kPollPatience));
   }
-  const auto groups = co_await host::All(std::move(calls));
+  auto groups = co_await host::All(std::move(calls));
+  const auto is_other = [&](const auto& each) { return !topic.empty() && each.topic() != topic; };
   for (size_t i = 0; i < page.size(); ++i) {
     if (groups[i]) {
+      auto& positions = *groups[i]->mutable_positions();
+      positions.erase(std::remove_if(positions.begin(), positions.end(), is_other),
+                      positions.end());
       *response->add_groups() = Summarize(*groups[i], shows);
     } else if (WasDeleted(*page[i], groups[i].error())) {
       response->set_total_size(response->total_size() - 1);
@@ -155,10 +159,9 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
     api::AddCaveat(response, "total_size", api::kPartial, "A group coordinator did not respond.");
   }
   const TopicFilter shows = [&](const std::string& topic) {
-    return (!names_topic || topic == request.topic()) &&
-           access::MayDescribe(*core_.access, caller, security::Resource::Topic(topic));
+    return access::MayDescribe(*core_.access, caller, security::Resource::Topic(topic));
   };
-  co_await DescribePage(GroupPage(std::move(rows), *paging), shows, &response);
+  co_await DescribePage(GroupPage(std::move(rows), *paging), request.topic(), shows, &response);
   co_return response;
 }
 

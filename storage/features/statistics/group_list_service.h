@@ -37,7 +37,8 @@ class GroupListService {
 
   host::Task<AllGroups> ListAllGroups();
   // Adds the groups of one page to `response`, and takes deleted ones off its total.
-  host::Task<void> DescribePage(std::vector<const GroupRow*> page, TopicFilter shows,
+  host::Task<void> DescribePage(std::vector<const GroupRow*> page, std::string topic,
+                                TopicFilter shows,
                                 admin::v1::ListGroupStatisticsResponse* response);
 
   const storage::ShardCore& core_;

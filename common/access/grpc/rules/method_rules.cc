@@ -174,6 +174,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {node::v1::Coordination::kEnlist, kNodes},
     {node::v1::Coordination::kWriteMarkers, kNodes},
     {node::v1::Coordination::kFindOffsets, kNodes},
+    {node::v1::Coordination::kCountRecords, kNodes},
     {node::v1::Coordination::kFindProducers, kNodes},
     {node::v1::ShareState::kLoadShareState, kNodes},
     {node::v1::ShareState::kWriteShareState, kNodes},

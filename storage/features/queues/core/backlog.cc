@@ -31,7 +31,7 @@ std::set<std::string> TopicsOf(const metadata::Image& image, const GroupState& s
 }
 
 Progress EffectiveProgress(const StoredQueue& queue, const StoredPartition& partition,
-                           const LeaderReports::Range& range) {
+                           const metrics::LogRange& range) {
   const bool begins_at_end = queue.begins_at_end && !partition.is_added;
   const Offset start = begins_at_end ? range.high_watermark : range.log_start;
   return partition.progress.value_or(Progress{.start_offset = start, .frontier = start});
@@ -48,19 +48,21 @@ int64_t AgeMsOf(const StoredQueue& queue, const StoredPartition& partition,
 
 int64_t SumIfKnown(int64_t a, int64_t b) { return a < 0 || b < 0 ? kUnknown : a + b; }
 
-// The queue may count the markers after the last record as finished already, or not yet.
-int64_t DepthOf(const Progress& progress, const LeaderReports::Range& range) {
-  const int64_t offsets = range.high_watermark - std::max(progress.start_offset, range.log_start);
-  return std::min(progress.Lag(range.log_start, range.high_watermark),
-                  std::max<int64_t>(0, offsets - range.trailing_markers));
+metrics::Lag DepthOf(const StoredQueue& queue, const StoredPartition& partition,
+                     const Progress& progress, const LeaderReports& reports) {
+  metrics::Reader reader = ReaderOf(queue, partition);
+  if (!partition.progress && queue.begins_at_end && !partition.is_added)
+    reader.next = progress.frontier;
+  return reports.lags.DepthOf(reader, progress.start_offset, progress.unfinished_count);
 }
 
 }  // namespace
 
 StoredQueue StoredQueueOf(const metadata::Image& image, const std::string& group,
                           const GroupState& state) {
-  const auto reset = metadata::ShareGroupConfigOf(image, group).offset_reset.kind;
-  StoredQueue queue{group, state, {}, reset == metadata::OffsetReset::Kind::kLatest};
+  const auto config = metadata::ShareGroupConfigOf(image, group);
+  const bool begins_at_end = config.offset_reset.kind == metadata::OffsetReset::Kind::kLatest;
+  StoredQueue queue{group, state, {}, begins_at_end, !config.reads_committed};
   for (const std::string& name : TopicsOf(image, state)) {
     const TopicId* topic = image.topic_ids.Find(name);
     const int32_t count = topic == nullptr ? 0 : image.PartitionCount(*topic);
@@ -73,13 +75,18 @@ StoredQueue StoredQueueOf(const metadata::Image& image, const std::string& group
   return queue;
 }
 
+metrics::Reader ReaderOf(const StoredQueue& queue, const StoredPartition& partition) {
+  return {partition.id, partition.progress ? partition.progress->frontier : Offset(0),
+          queue.gets_aborted_records};
+}
+
 std::optional<Offset> OldestOffsetOf(const StoredQueue& queue, const StoredPartition& partition,
                                      const LeaderReports& reports) {
-  const auto found = reports.ranges.find(partition.id);
-  if (found == reports.ranges.end()) return std::nullopt;
-  const LeaderReports::Range& range = found->second;
+  const auto found = reports.lags.ranges.find(partition.id);
+  if (found == reports.lags.ranges.end()) return std::nullopt;
+  const metrics::LogRange& range = found->second;
   const Progress progress = EffectiveProgress(queue, partition, range);
-  if (DepthOf(progress, range) == 0) return std::nullopt;
+  if (DepthOf(queue, partition, progress, reports).records == 0) return std::nullopt;
   return std::max(progress.start_offset, range.log_start);
 }
 
@@ -92,19 +99,27 @@ admin::v1::Backlog BacklogOf(const StoredQueue& queue, const StoredPartition& pa
     backlog = view->second;
   } else {
     backlog.set_in_flight(reports.viewed.contains(partition.id) ? 0 : kUnknown);
+    if (backlog.in_flight() == kUnknown) {
+      metrics::AddCaveatOf(metrics::Lag::Unknown(metrics::Lag::Doubt::kNoLeader), "in_flight",
+                           backlog);
+    }
     backlog.set_delayed(stored.delayed_count);
   }
   backlog.set_dead_letter_count(stored.dead_letter_count);
   backlog.set_expired_count(stored.expired_count);
-  const auto found = reports.ranges.find(partition.id);
-  if (found == reports.ranges.end()) {
+  const auto found = reports.lags.ranges.find(partition.id);
+  if (found == reports.lags.ranges.end()) {
     backlog.set_depth(kUnknown);
     backlog.set_oldest_age_ms(kUnknown);
+    const auto unknown = metrics::Lag::Unknown(metrics::Lag::Doubt::kNoLeader);
+    metrics::AddCaveatOf(unknown, "depth", backlog);
     return backlog;
   }
-  const LeaderReports::Range& range = found->second;
+  const metrics::LogRange& range = found->second;
   const Progress progress = EffectiveProgress(queue, partition, range);
-  backlog.set_depth(DepthOf(progress, range));
+  const metrics::Lag depth = DepthOf(queue, partition, progress, reports);
+  backlog.set_depth(depth.records);
+  metrics::AddCaveatOf(depth, "depth", backlog);
   // No leader counts while the queue has no consumers.
   backlog.set_expired_count(stored.expired_count + progress.Expired(range.log_start));
   // Retention may have deleted delayed records, and the figures were not read at one moment.
@@ -115,6 +130,7 @@ admin::v1::Backlog BacklogOf(const StoredQueue& queue, const StoredPartition& pa
 
 void AddBacklog(const admin::v1::Backlog& part, admin::v1::Backlog& total) {
   total.set_depth(SumIfKnown(total.depth(), part.depth()));
+  for (const char* field : {"depth", "in_flight"}) api::InheritCaveats(total, part, field);
   total.set_in_flight(SumIfKnown(total.in_flight(), part.in_flight()));
   total.set_delayed(total.delayed() + part.delayed());
   const bool knows_age = total.oldest_age_ms() >= 0 && part.oldest_age_ms() >= 0;

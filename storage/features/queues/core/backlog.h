@@ -14,6 +14,7 @@
 #include "common/metadata/image.h"
 #include "proto/admin/queues.pb.h"
 #include "storage/coordinator/group/state.h"
+#include "storage/metrics/lag.h"
 
 namespace weir::queues {
 
@@ -35,24 +36,23 @@ struct StoredQueue {
   std::vector<StoredPartition> partitions;
   // Where it would begin a partition: at the log end, or (at the earliest) at the log start.
   bool begins_at_end = true;
+  bool gets_aborted_records = true;
 };
 StoredQueue StoredQueueOf(const metadata::Image& image, const std::string& group,
                           const coordinator::share::GroupState& state);
 
 // Each lacks what no leader has reported.
 struct LeaderReports {
-  struct Range {
-    Offset log_start;
-    Offset high_watermark;
-    int32_t trailing_markers = 0;
-  };
-  std::map<PartitionId, Range> ranges;
+  metrics::LagSurvey lags;
   // The partitions whose leader has sent `views`. A group that has none there is not loaded.
   std::set<PartitionId> viewed;
   std::map<std::pair<std::string, PartitionId>, admin::v1::Backlog> views;
   // Of the first record at or after an offset. Nothing: only transaction markers follow.
   std::map<std::pair<PartitionId, Offset>, std::optional<WallTime>> timestamps;
 };
+
+// Where the queue goes on reading. Its offset is 0 if it has not begun the partition.
+metrics::Reader ReaderOf(const StoredQueue& queue, const StoredPartition& partition);
 
 // Nothing if the partition has no unfinished record, or its range is unknown.
 std::optional<Offset> OldestOffsetOf(const StoredQueue& queue, const StoredPartition& partition,

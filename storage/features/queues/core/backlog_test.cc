@@ -11,7 +11,7 @@ using coordinator::share::Progress;
 class QueueBacklog : public testing::Test {
  protected:
   QueueBacklog() {
-    reports_.ranges[id_] = {Offset(10), Offset(100)};
+    reports_.lags.ranges[id_] = {Offset(10), Offset(100)};
     reports_.viewed.insert(id_);
   }
 
@@ -48,7 +48,7 @@ TEST_F(QueueBacklog, PrefersWhatTheLeaderKnows) {
 }
 
 TEST_F(QueueBacklog, IgnoresWhatRetentionHasDeleted) {
-  reports_.ranges[id_].log_start = Offset(98);
+  reports_.lags.ranges[id_].log_start = Offset(98);
   reports_.timestamps[{id_, Offset(98)}] = WallTime{59'000};
   EXPECT_EQ(Measure(progress_).depth(), 2);
   EXPECT_EQ(Measure(progress_).oldest_age_ms(), 1000);

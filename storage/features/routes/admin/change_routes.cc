@@ -186,9 +186,12 @@ Call<v1::Effect> PlanDeletion(const RouteDirectory& routes, v1::DeleteRouteReque
   auto plan = consent::Plan::For(request, consent::Destroys::kByName);
   if (!plan) co_return std::unexpected(plan.error());
   int64_t lag = 0;
+  bool is_lag_known = true;
   if (plan->is_preview()) {
-    for (const auto& each : co_await route::CollectProgress(routes.peers(), route))
-      lag += each.lag();
+    for (const auto& each : co_await route::MeasureProgress(routes.peers(), route)) {
+      lag += std::max<int64_t>(each.lag.records, 0);
+      is_lag_known = is_lag_known && each.lag.is_known();
+    }
   }
   lag = plan->Pin("lag", lag);
   plan->Bind("route", route.created_in.value());
@@ -196,7 +199,12 @@ Call<v1::Effect> PlanDeletion(const RouteDirectory& routes, v1::DeleteRouteReque
       .kind = consent::kOffsets,
       .resource = request.name(),
       .description = Concat("deletes route ", route.name, " with its position in ", route.source)});
-  if (lag > 0) {
+  if (plan->Pin("lag is known", is_lag_known ? 1 : 0) == 0) {
+    plan->Add(consent::Loss{.kind = consent::kSkippedRecords,
+                            .resource = request.name(),
+                            .description = Concat("leaves an unknown number of records of ",
+                                                  route.source, " unrouted")});
+  } else if (lag > 0) {
     plan->Add(consent::Loss{.kind = consent::kSkippedRecords,
                             .resource = request.name(),
                             .count = lag,

@@ -48,25 +48,29 @@ void MarkStuck(const std::string& reason, const std::string& next_step, v1::Rout
   route.set_next_step(next_step);
 }
 
-void AddProgress(const std::vector<node::v1::RouteProgress>& partitions, v1::Route& route) {
+void AddProgress(const std::vector<route::MeasuredProgress>& partitions, v1::Route& route) {
   v1::RouteCounts& counts = *route.mutable_counts();
   if (partitions.empty()) {
     MarkStuck("topic " + route.source() + " does not exist", "Create it, or delete the route",
               route);
   }
-  for (const node::v1::RouteProgress& each : partitions) {
-    route.set_lag(route.lag() + each.lag());
+  for (const auto& [each, lag] : partitions) {
+    route.set_lag(route.lag() + std::max<int64_t>(lag.records, 0));
+    metrics::AddCaveatOf(lag, "lag", route);
     AddCounts(each.counts(), counts);
-    if (each.position() < 0) route.set_unknown_partition_count(route.unknown_partition_count() + 1);
+    if (!lag.is_known()) route.set_unknown_partition_count(route.unknown_partition_count() + 1);
     MarkStuck(each.stuck_reason(), each.next_step(), route);
   }
 }
 
-v1::RoutePartition PartitionOf(const node::v1::RouteProgress& progress, bool is_paused) {
+v1::RoutePartition PartitionOf(const route::MeasuredProgress& measured, bool is_paused) {
+  const auto& [progress, lag] = measured;
   v1::RoutePartition out;
   out.set_partition(progress.partition());
   out.set_position(progress.position());
-  out.set_lag(progress.lag());
+  out.set_lag(std::max<int64_t>(lag.records, 0));
+  metrics::AddCaveatOf(lag, "lag", out);
+  out.set_last_stable_offset(progress.position() + progress.lag());
   AddCounts(progress.counts(), *out.mutable_counts());
   if (is_paused) return out;
   out.set_stuck_reason(progress.stuck_reason());
@@ -113,7 +117,7 @@ Call<v1::GetRouteResponse> GetRoute(RouteDirectory routes, host::Caller caller,
   v1::GetRouteResponse response;
   response.set_metadata_index(routes.image().index.value());
   *response.mutable_route() = DefinitionOf(*found);
-  const auto partitions = co_await route::CollectProgress(routes.peers(), *found);
+  const auto partitions = co_await route::MeasureProgress(routes.peers(), *found);
   AddProgress(partitions, *response.mutable_route());
   for (const auto& each : partitions) {
     *response.add_partitions() = PartitionOf(each, found->is_paused);
@@ -131,7 +135,7 @@ Call<v1::ListRoutesResponse> ListRoutes(RouteDirectory routes, host::Caller call
     co_return Refuse(ErrorCode::kBrokerNotAvailable, "this node has no cluster metadata yet");
   }
   v1::ListRoutesResponse page = SelectPage(routes, caller, request);
-  std::vector<host::Task<std::vector<node::v1::RouteProgress>>> calls;
+  std::vector<host::Task<std::vector<route::MeasuredProgress>>> calls;
   std::vector<v1::Route*> asked;
   for (v1::Route& each : *page.mutable_routes()) {
     // host::All takes only tasks that wait for something.
@@ -141,7 +145,7 @@ Call<v1::ListRoutesResponse> ListRoutes(RouteDirectory routes, host::Caller call
     }
     asked.push_back(&each);
     const metadata::Route& listed = *routes.image().routes.Find(*RouteIn(each.name()));
-    calls.push_back(route::CollectProgress(routes.peers(), listed));
+    calls.push_back(route::MeasureProgress(routes.peers(), listed));
   }
   const auto progress = co_await host::All(std::move(calls));
   for (size_t i = 0; i < asked.size(); ++i) AddProgress(progress[i], *asked[i]);

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "common/api/caveats.h"
 #include "storage/coordinator/group/consumer_protocol.h"
 
 namespace weir::statistics {
@@ -35,8 +36,21 @@ std::map<std::string, int64_t> ShownLags(const admin::v1::Group& group, const To
   return lags;
 }
 
+// For a total over the topics in `shown`.
+template <class Total>
+void AddLagCaveats(const admin::v1::Group& group, const std::map<std::string, int64_t>& shown,
+                   Total& total) {
+  for (const Position& position : group.positions()) {
+    if (shown.contains(position.topic())) {
+      api::InheritCaveats(total, position, "lag");
+    } else {
+      api::AddCaveat(total, "lag", api::kPartial, api::kHiddenTopicsReason);
+    }
+  }
+}
+
 bool HasOffsetsIn(const coordinator::group::Offsets& offsets, const metadata::Topic& topic) {
-  auto at = offsets.LowerBound({topic.name, 0});
+  auto at = offsets.LowerBound({topic.name, coordinator::group::kSubscriptionIndex});
   for (; at != offsets.end() && at->first.topic == topic.name; ++at) {
     // An offset of a deleted topic does not count for a later one of the same name.
     if (at->second.topic.is_nil() || at->second.topic == topic.id) return true;
@@ -94,6 +108,7 @@ void PutPosition(const Position& position, admin::v1::GetGroupLagResponse::Parti
   out->set_lag(position.lag());
   out->set_lag_ms(position.lag() == 0 ? 0 : kUnknownLag);
   out->set_member_id(position.member_id());
+  api::InheritCaveats(*out, position, "lag");
 }
 
 }  // namespace
@@ -169,6 +184,7 @@ admin::v1::GroupStatistics WithUnknownLag(const GroupRow& row) {
   out.set_state(row.state);
   out.set_member_count(row.member_count);
   out.set_lag(kUnknownLag);
+  api::AddCaveat(out, "lag", api::kUnknown, "The group's coordinator did not respond.");
   return out;
 }
 
@@ -180,6 +196,8 @@ admin::v1::GroupStatistics Summarize(const admin::v1::Group& group, const TopicF
   }
   out.set_topic_count(static_cast<int32_t>(lags.size()));
   out.set_lag(TotalLag(lags));
+  out.clear_caveats();
+  AddLagCaveats(group, lags, out);
   return out;
 }
 
@@ -197,6 +215,7 @@ LagPage LagPageOf(const admin::v1::Group& group, const TopicFilter& shows, const
   LagPage page;
   page.response.set_total_size(static_cast<int32_t>(shown.size()));
   page.response.set_lag(TotalLag(lags));
+  AddLagCaveats(group, lags, page.response);
   for (const auto& [topic, lag] : lags) page.response.add_topics(topic);
   for (const Position* position : SortPositions(std::move(shown), paging)) {
     PutPosition(*position, page.response.add_partitions());
