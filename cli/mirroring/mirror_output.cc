@@ -37,7 +37,8 @@ std::string StateNameOf(const Message& message) {
 // A sum that lacks partitions would pass for a small lag.
 template <class Message>
 Json KnownLagOf(const Message& message) {
-  return message.unknown_partition_count() > 0 ? Json() : Json(message.lag());
+  return FigureOf(message, "lag",
+                  message.unknown_partition_count() > 0 ? Json() : Json(message.lag()));
 }
 
 std::string NameOf(const admin::Mirror& mirror) {
@@ -102,8 +103,9 @@ Listing PartitionListing(const admin::GetMirrorResponse& response) {
   listing.OnlyIfWide({"skipped_offsets", "open_transactions", "message"});
   for (const admin::MirrorPartition& each : response.partitions()) {
     listing.Add({each.partition(), NumberOrNull(each.high_watermark()),
-                 NumberOrNull(each.source_high_watermark()), NumberOrNull(each.lag()),
-                 SecondsOf(each.lag_ms()), each.skipped_offsets(), each.open_transactions(),
+                 NumberOrNull(each.source_high_watermark()),
+                 FigureOf(each, "lag", NumberOrNull(each.lag())), SecondsOf(each.lag_ms()),
+                 each.skipped_offsets(), each.open_transactions(),
                  NumberOrNull(each.copied_end_offset()),
                  each.has_problem() ? Json(CauseOf(each.problem())) : Json(),
                  TextOrNull(each.problem().message())});

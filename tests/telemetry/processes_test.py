@@ -47,6 +47,8 @@ def rows_of(endpoint: str) -> set[str]:
     text = get(endpoint, "/metrics?partitions=true")[1]
     for name, words, kind, first in re.findall(r"# HELP (\w+) (.*)\n# TYPE \w+ (\w+)\n(.*)", text):
         labels = ", ".join(label for label in re.findall(r'(\w+)="', first) if label != "le")
+        if name == "weir_figure_caveat":
+            labels = "metric, kind, and those of that series"
         rows.add(f"| `{name}` | {kind} | {labels} | {words} |\n")
     return rows
 
@@ -220,8 +222,10 @@ class Processes(unittest.TestCase):
         self.stage.run("weir", "produce", "jobs", given="no schema\n")
         self.assertIn("weir_schema_invalid_records_total", get(self.node, "/metrics")[1])
 
-    def mirror_a_topic_whose_source_is_then_lost(self) -> None:
-        def expect_lag(records: int, *, seconds_above: float) -> None:
+    def mirror_a_topic_whose_source_is_then_lost(self) -> set[str]:
+        """Returns the manual's rows from before the loss."""
+
+        def expect_lag(records: int | None, *, seconds_above: float) -> None:
             series, labels = series_of(self.node), '{mirror="east",topic="far"}'
             self.assertEqual(series.get(f"weir_mirror_lag_records{labels}"), records)
             self.assertGreater(series[f"weir_mirror_lag_seconds{labels}"], seconds_above)
@@ -230,10 +234,12 @@ class Processes(unittest.TestCase):
         with SourceCluster("far") as source:
             self.stage.weir("mirror", "create", "east", "--source", source.kafka)
             eventually(lambda: expect_lag(0, seconds_above=-1))
+            rows = rows_of(self.node)
         stuck = 'weir_mirror_stuck_partitions{mirror="east",cause="source_unavailable"}'
         eventually(lambda: self.assertEqual(series_of(self.node)[stuck], 1))
         self.stage.weir("mirror", "pause", "east")
-        eventually(lambda: expect_lag(0, seconds_above=2))
+        eventually(lambda: expect_lag(None, seconds_above=2))
+        return rows
 
     def test_the_manual_has_every_metric(self) -> None:
         registry = "--schema_registry_listen=127.0.0.1:0"
@@ -258,9 +264,9 @@ class Processes(unittest.TestCase):
         counting = ("confluent.value.schema.validation=true", "weir.schema.validation.mode=count")
         self.stage.run("weir", "config", "set", "--topic=jobs", *counting)
         eventually(self.count_an_invalid_record)
-        self.mirror_a_topic_whose_source_is_then_lost()
+        while_mirroring = self.mirror_a_topic_whose_source_is_then_lost()
         eventually(lambda: self.assertIn("weir_clock_offset_seconds", series_of(self.node)))
-        of_node = rows_of(self.node)
+        of_node = rows_of(self.node) | while_mirroring
         node.kill()
         eventually(lambda: self.assertEqual(series_of(self.controller)["weir_cluster_healthy"], 0))
         of_controller = rows_of(self.controller)

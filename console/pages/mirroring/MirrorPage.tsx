@@ -5,6 +5,7 @@ import type { Mirror, MirrorTopic } from "weir-api";
 import { useQuery } from "../../api/query";
 import { NONE, count, duration, plural } from "../../text/format";
 import { Search } from "../../ui/controls";
+import { Caveats, figureText } from "../../ui/Figure";
 import { Card, Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded, Notice } from "../../ui/states";
@@ -27,7 +28,8 @@ function noteOf(topic: MirrorTopic): string {
     topic.waiting_for && `Waits for ${topic.waiting_for}`,
     topic.stuck_partition_count > 0 && `${plural(topic.stuck_partition_count, "partition")} stuck`,
     topic.skipped_offsets !== "0" && `${plural(topic.skipped_offsets, "offset")} skipped`,
-    topic.state === "STATE_FAILED_OVER" && `Offsets left at the source: ${lagOf(topic)}`,
+    topic.state === "STATE_FAILED_OVER" &&
+      `Offsets left at the source: ${figureText(topic, "lag")}`,
   ];
   return notes.filter(Boolean).join("; ");
 }
@@ -113,6 +115,7 @@ function Contents({ id, mirror, topics }: ContentsProps): JSX.Element {
           out of use.
         </Notice>
       )}
+      <Caveats of={[mirror]} />
       <Figures mirror={mirror} />
       <Tabs current={tab} tabs={tabs} />
       {tab === "topics" && <Topics id={id} mirror={mirror} topics={topics} />}

@@ -4,6 +4,7 @@ import type { GetMirrorResponse, MirrorPartition, MirrorProblem, MirrorTopic } f
 
 import { useQuery } from "../../api/query";
 import { NONE, count, duration } from "../../text/format";
+import { Caveats } from "../../ui/Figure";
 import { Card, Page, Stat, Stats } from "../../ui/layout";
 import { href } from "../../ui/location";
 import { Empty, Loaded, Notice } from "../../ui/states";
@@ -21,7 +22,7 @@ function figure(
 
 const COPY_COLUMNS: Column<MirrorPartition>[] = [
   { title: "Partition", cell: ({ partition }) => partition },
-  figure("Lag", (row) => row.lag),
+  { title: "Lag", isNumeric: true, cell: lagOf },
   { title: "Lag in time", isNumeric: true, cell: ({ lag_ms }) => duration(lag_ms) },
   figure("High watermark", (row) => row.high_watermark),
   figure("At the source", (row) => row.source_high_watermark),
@@ -37,11 +38,7 @@ const COPY_COLUMNS: Column<MirrorPartition>[] = [
 const PROMOTED_COLUMNS: Column<MirrorPartition>[] = [
   { title: "Partition", cell: ({ partition }) => partition },
   figure("Copied up to", (row) => row.copied_end_offset),
-  {
-    title: "Left at the source",
-    isNumeric: true,
-    cell: ({ lag }) => (lag === "-1" ? "Unknown" : count(lag)),
-  },
+  { title: "Left at the source", isNumeric: true, cell: lagOf },
   figure("Aborted transactions", (row) => row.open_transactions),
   figure("Skipped", (row) => row.skipped_offsets),
 ];
@@ -87,6 +84,7 @@ function Contents({ response }: { response: GetMirrorResponse }): JSX.Element {
       {topic.waiting_for && (
         <Notice tone="neutral">Its promotion waits for {topic.waiting_for}.</Notice>
       )}
+      <Caveats of={[topic]} />
       <Figures topic={topic} />
       <Card flush>
         <Table

@@ -2,12 +2,13 @@
 // What the views of mirrors share.
 import "./mirrors.css";
 
-import type { Mirror, MirrorProblem, MirrorTopic } from "weir-api";
+import type { Mirror, MirrorPartition, MirrorProblem, MirrorTopic } from "weir-api";
 
 import { count, duration, idOf } from "../../text/format";
 import { operands, weir } from "../../text/shell";
 import type { Word } from "../../text/shell";
 import { TextField } from "../../ui/controls";
+import { Figure } from "../../ui/Figure";
 import { Badge } from "../../ui/layout";
 import type { Tone } from "../../ui/layout";
 import { Notice } from "../../ui/states";
@@ -59,10 +60,8 @@ export function hasCopies(mirror: Mirror): boolean {
   return mirror.topic_count > mirror.promoted_topic_count;
 }
 
-// A sum that lacks partitions would pass for a small lag.
-export function lagOf({ lag, unknown_partition_count }: Mirror | MirrorTopic): string {
-  if (unknown_partition_count === 0) return count(lag);
-  return lag === "0" ? "Unknown" : `≥ ${count(lag)}`;
+export function lagOf(owner: Mirror | MirrorTopic | MirrorPartition): JSX.Element {
+  return <Figure of={owner} field="lag" />;
 }
 
 // The API's messages are clauses.

@@ -13,6 +13,7 @@
 #include "common/records/batch.h"
 #include "storage/features/mirroring/core/control_batches.h"
 #include "storage/features/mirroring/core/filters.h"
+#include "storage/features/mirroring/core/lag_caveats.h"
 
 namespace weir::mirror {
 namespace {
@@ -346,6 +347,14 @@ node::v1::CopyStatus CopiedPartition::Status() const {
     status.set_deleted_offsets(std::max<int64_t>(led->log_start() - copy_.source_start(), 0));
   const log::Log& log = *led->log();
   out.set_open_transactions(static_cast<int32_t>(log.transactions().facts().open.size()));
+  if (out.lag() >= 0) {
+    const metadata::Mirror* mirror = core_.image().mirrors.Find(link_.name);
+    AddLagCaveats(
+        {.age_ms = std::max<int64_t>(core_.host.clock.WallNow().ms - point.observed_at().ms, 0),
+         .is_paused = mirror != nullptr && mirror->is_paused,
+         .is_dense = !log.transactions().has_any() && !log.may_have_gaps()},
+        out);
+  }
   const std::optional<int32_t> aborted_count = control_.aborted_count();
   if (!aborted_count) return status;
 

@@ -18,6 +18,8 @@ class RecoveryPoint {
   std::optional<Offset> source_end() const {
     return latest_ ? std::optional(latest_->end) : std::nullopt;
   }
+  // When the source had that end.
+  WallTime observed_at() const { return latest_ ? latest_->time : WallTime(); }
 
   // An earlier leader had come this far.
   void RaiseTo(WallTime time) { time_ = std::max(time_, time); }

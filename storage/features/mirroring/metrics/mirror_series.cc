@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "common/api/caveats.h"
 #include "common/metadata/mirror.h"
 #include "common/telemetry/partition_label.h"
 #include "proto/admin/mirrors.pb.h"
@@ -47,9 +48,14 @@ void PutLag(Sheet& sheet, const std::string& mirror, const ReadCopiesResponse& c
     const Labels labels = telemetry::WithPartition({{"mirror", mirror}, {"topic", topic->name}},
                                                    PartitionIndex(partition.partition()), detail);
     longest_ms[labels] = std::max(longest_ms[labels], partition.lag_ms());
-    if (partition.lag() < 0) {
+    const bool is_stale = api::HasCaveat(partition, "lag", api::kStale);
+    if (partition.lag() < 0 || (partition.lag() == 0 && is_stale)) {
       ++unknown_count;
+      sheet.Caveat("weir_mirror_lag_records", api::kUnknown, labels);
       continue;
+    }
+    for (const admin::v1::Caveat& caveat : partition.caveats()) {
+      sheet.Caveat("weir_mirror_lag_records", caveat.kind(), labels);
     }
     sheet.Gauge("weir_mirror_lag_records",
                 "Offsets that a mirror has yet to copy, as of the source's last response, in the "
@@ -64,7 +70,7 @@ void PutLag(Sheet& sheet, const std::string& mirror, const ReadCopiesResponse& c
   }
   sheet.Gauge("weir_mirror_lag_unknown_partitions",
               "Partitions that weir_mirror_lag_records leaves out, because their leader has not "
-              "heard from the source.",
+              "heard from the source lately.",
               unknown_count, {{"mirror", mirror}});
 }
 

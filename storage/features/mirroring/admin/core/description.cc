@@ -9,6 +9,7 @@
 #include "common/metadata/topic_name.h"
 #include "common/text/nearest.h"
 #include "storage/features/mirroring/admin/core/definition.h"
+#include "storage/features/mirroring/core/lag_caveats.h"
 #include "storage/features/mirroring/core/problem.h"
 
 namespace weir::mirror {
@@ -22,6 +23,7 @@ using metadata::MirroredTopic;
 using metadata::MirrorPhase;
 
 constexpr int kProblemsMax = 20;
+constexpr std::string_view kUnheardReason = "The source's end is not known for some partitions.";
 
 int64_t MillisecondsBehind(const MirroredTopic& topic, WallTime at) {
   return std::max<int64_t>(0, at.ms - topic.caught_up_at.ms);
@@ -34,6 +36,10 @@ MirrorPartition PromotedPartition(const MirroredTopic& topic, const MirroredPart
   partition.set_source_high_watermark(lost < 0 ? -1 : stored.copied_end.value() + lost);
   partition.set_lag(lost);
   partition.set_lag_ms(topic.is_failover ? MillisecondsBehind(topic, topic.phase_since) : 0);
+  if (topic.is_failover && lost >= 0) {
+    api::AddCaveat(partition, "lag", api::kPartial,
+                   "It lacks what the source received after the mirror last heard from it.");
+  }
   partition.set_open_transactions(stored.aborted_transactions);
   partition.set_copied_end_offset(stored.copied_end.value());
   return partition;
@@ -103,6 +109,8 @@ std::string UsualWait(const metadata::Mirror& mirror, const MirroredTopic& topic
 void AddTo(MirrorTopic& topic, const MirrorPartition& partition) {
   topic.set_partition_count(topic.partition_count() + 1);
   topic.set_lag(topic.lag() + std::max<int64_t>(partition.lag(), 0));
+  if (partition.lag() < 0) api::AddCaveat(topic, "lag", api::kPartial, kUnheardReason);
+  api::InheritCaveats(topic, partition, "lag");
   topic.set_lag_ms(std::max(topic.lag_ms(), partition.lag_ms()));
   topic.set_unknown_partition_count(topic.unknown_partition_count() + (partition.lag() < 0));
   topic.set_stuck_partition_count(topic.stuck_partition_count() + partition.has_problem());
@@ -114,10 +122,24 @@ void AddTo(admin::v1::Mirror& mirror, const MirrorTopic& topic, bool is_read_onl
   mirror.set_topic_count(mirror.topic_count() + 1);
   if (!is_read_only) return mirror.set_promoted_topic_count(mirror.promoted_topic_count() + 1);
   mirror.set_lag(mirror.lag() + topic.lag());
+  api::InheritCaveats(mirror, topic, "lag");
   mirror.set_lag_ms(std::max(mirror.lag_ms(), topic.lag_ms()));
   mirror.set_unknown_partition_count(mirror.unknown_partition_count() +
                                      topic.unknown_partition_count());
   if (topic.stuck_partition_count() > 0) mirror.set_state(admin::v1::Mirror::STATE_STUCK);
+}
+
+// For a topic or a partition, after the sums above it are made. `written` is the problem that the
+// source has received records since the topic became writable, or null.
+template <class Message>
+void MarkUnknownLag(const MirroredTopic& topic, const MirrorProblem* written, Message& message) {
+  if (written != nullptr) {
+    api::AddCaveat(message, "lag", api::kUnknown, "Now " + written->message() + ".");
+  } else if (message.lag() < 0) {
+    api::AddCaveat(message, "lag", api::kUnknown, kUnheardReason);
+  } else if (topic.is_read_only()) {
+    HideUnfoundedZero(message);
+  }
 }
 
 // Keeps one problem for each cause and topic, with those first that need an operator.
@@ -204,9 +226,13 @@ admin::v1::GetMirrorResponse DescribeMirror(const metadata::Image& image,
   admin::v1::Mirror& whole = *response.mutable_mirror() = DefinitionOf(mirror);
   ProblemList problems;
   std::map<std::string, std::string> waits;
+  std::map<std::string, const MirrorProblem*> written;
   if (observed.sync) {
     *whole.mutable_sync() = observed.sync->sync();
-    for (const MirrorProblem& problem : observed.sync->problems()) problems.Add(problem);
+    for (const MirrorProblem& problem : observed.sync->problems()) {
+      problems.Add(problem);
+      if (problem.cause() == Causes::CAUSE_SOURCE_WRITTEN) written[problem.topic()] = &problem;
+    }
     for (const auto& each : observed.sync->promotions())
       waits[each.topic_id()] = each.waiting_for();
   }
@@ -223,10 +249,13 @@ admin::v1::GetMirrorResponse DescribeMirror(const metadata::Image& image,
       if (!HasCaughtUpOnce(stored, {id, PartitionIndex(i)}, observed))
         sum.set_never_caught_up(true);
       if (partition.has_problem()) problems.Add(partition.problem());
+      MarkUnknownLag(stored, written[name], partition);
       if (name == topic) *response.add_partitions() = std::move(partition);
     }
     AddTo(whole, sum, stored.is_read_only());
+    MarkUnknownLag(stored, written[name], sum);
   }
+  HideUnfoundedZero(whole);
   problems.PutInto(whole);
   if (mirror.is_paused) whole.set_state(admin::v1::Mirror::STATE_PAUSED);
   if (mirror.is_finished && whole.promoted_topic_count() == whole.topic_count()) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/features/mirroring/core/lag_caveats.h"
 #include "storage/features/mirroring/core/problem.h"
 
 namespace weir::mirror {
@@ -51,6 +52,20 @@ class Description : public testing::Test {
   metadata::Mirror mirror_{.name = "m", .secrets = "hunter2"};
   MirrorObservation observed_{.at = {10'000}};
 };
+
+TEST_F(Description, NeverShowsAnOldLagAsZero) {
+  const TopicId idle = AddTopic("idle");
+  for (const int index : {0, 1}) AddLagCaveats({.age_ms = 60'000}, Report(idle, index, 0));
+  EXPECT_TRUE(api::HasCaveat(Describe().mirror(), "lag", api::kUnknown));
+
+  const TopicId busy = AddTopic("busy");
+  for (const int index : {0, 1}) AddLagCaveats({.is_paused = true}, Report(busy, index, 4));
+  const auto described = Describe("idle");
+  EXPECT_TRUE(api::HasCaveat(described.partitions(0), "lag", api::kUnknown));
+  EXPECT_EQ(described.mirror().lag(), 8);
+  ASSERT_EQ(described.mirror().caveats_size(), 1);
+  EXPECT_EQ(described.mirror().caveats(0).age_ms(), 60'000);
+}
 
 TEST_F(Description, SumsKnownLagAndTakesTheRestFromTheMetadata) {
   const TopicId a = AddTopic("a");

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Why a mirror's lag is not exact. A mirror cannot read ahead in its source, so it counts offsets,
+// as of the source's last response. Pure.
+#pragma once
+
+#include <cstdint>
+
+#include "common/api/caveats.h"
+#include "proto/admin/mirrors.pb.h"
+
+namespace weir::mirror {
+
+// A source responds several times in this span, also while it has no records.
+inline constexpr int64_t kSourceSilenceMsMax = 5000;
+
+struct SourceContact {
+  int64_t age_ms = 0;
+  bool is_paused = false;
+  // The copy has neither transactions nor gaps so far.
+  bool is_dense = true;
+};
+
+// For a partition whose lag is known.
+inline void AddLagCaveats(const SourceContact& contact, admin::v1::MirrorPartition& partition) {
+  if (contact.is_paused || contact.age_ms > kSourceSilenceMsMax) {
+    api::MarkStale(partition, "lag", contact.age_ms,
+                   contact.is_paused ? "The mirror is paused, and does not look at its source."
+                                     : "The mirror has not heard from its source since.");
+  } else if (partition.lag() > 0 && !contact.is_dense) {
+    api::AddCaveat(partition, "lag", api::kUpperBound,
+                   "It counts offsets, some of which may be transaction markers or compacted.");
+  }
+}
+
+// A lag of 0 says that nothing is missing, so an old or partial one must not be shown. Call this
+// after a sum has inherited the message's caveats.
+template <class Message>
+void HideUnfoundedZero(Message& message) {
+  if (message.lag() > 0) return;
+  if (api::HasCaveat(message, "lag", api::kStale) ||
+      api::HasCaveat(message, "lag", api::kPartial)) {
+    api::AddCaveat(message, "lag", api::kUnknown,
+                   "The source may have records that the copy lacks.");
+  }
+}
+
+}  // namespace weir::mirror
