@@ -12,6 +12,7 @@
 #include "cli/output/whole_file.h"
 #include "cli/words/moment.h"
 #include "common/flags/values.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
@@ -51,7 +52,7 @@ std::string FileNameOf(const security::ProcessIdentity& process) {
 }
 
 Result<std::vector<host::CertificateDescription>> DescribeFile(const std::string& path) {
-  const auto pem = ReadWholeFile(path);
+  const auto pem = input::ReadFile(path, input::kPem);
   if (!pem) return std::unexpected(pem.error());
   auto described = host::DescribeCertificates(*pem);
   if (!described) return std::unexpected(described.error().While(path));
@@ -122,12 +123,12 @@ Result<void> CertificateDirectory::Revoke(const std::vector<std::string>& files)
   if (!authority) return std::unexpected(authority.error());
   const std::string path = RevocationListPath();
   const Result<std::string> earlier =
-      IsPresent(path) ? ReadWholeFile(path) : Result<std::string>("");
+      IsPresent(path) ? input::ReadFile(path, input::kPem) : Result<std::string>("");
   if (!earlier) return std::unexpected(earlier.error());
   auto list = host::Revoke(authority->files, *earlier, {}, now_);
   if (!list) return std::unexpected(list.error().While(path));
   for (const std::string& file : files) {
-    const auto pem = ReadWholeFile(file);
+    const auto pem = input::ReadFile(file, input::kPem);
     if (!pem) return std::unexpected(pem.error());
     list = host::Revoke(authority->files, *list, {*pem}, now_);
     if (!list) return std::unexpected(list.error().While(file));
@@ -141,9 +142,9 @@ Result<CertificateDirectory::Authority> CertificateDirectory::ReadAuthority() co
                                             ": create one with weir cert init, or give --dir");
   }
   const std::string path = CertificatePath(kAuthorityName);
-  const auto certificate = ReadWholeFile(path);
+  const auto certificate = input::ReadFile(path, input::kPem);
   if (!certificate) return std::unexpected(certificate.error());
-  const auto key = ReadWholeFile(KeyPath(kAuthorityName));
+  const auto key = input::ReadFile(KeyPath(kAuthorityName), input::kPem);
   if (!key) return std::unexpected(key.error());
   const auto described = host::DescribeCertificates(*certificate);
   if (!described) return std::unexpected(described.error().While(path));

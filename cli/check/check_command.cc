@@ -7,13 +7,13 @@
 #include "cli/check/commands.h"
 #include "cli/check/verdicts.h"
 #include "cli/dev/processes/dev_programs.h"
-#include "cli/output/whole_file.h"
 #include "cli/tiering/commands.h"
 #include "cli/words/joined.h"
 #include "cli/words/quantity.h"
 #include "common/flags/assignments.h"
 #include "common/flags/paths.h"
 #include "common/flags/values.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
@@ -40,7 +40,7 @@ Result<Values> ValuesOf(const CheckOptions& options) {
   if (options.config.empty()) return values;
   const auto path = flags::PathIn(options.config);
   if (!path) return std::unexpected(path.error());
-  const auto text = ReadWholeFile(*path);
+  const auto text = input::ReadFile(*path, input::kConfig);
   if (!text) return std::unexpected(text.error());
   const auto program = FindService(options.service, "");
   if (!program || !TakesFlag(*program, "print_flags")) {

@@ -7,6 +7,8 @@
 #include <map>
 #include <utility>
 
+#include "common/input/bounded_read.h"
+
 namespace weir::cli {
 
 namespace {
@@ -14,8 +16,8 @@ namespace {
 int AskPerson(const std::string& question) {
   std::cout.flush();
   std::cerr << Terminal::Errors().Painted(Colour::kYellow, question) << " [y/N] " << std::flush;
-  std::string line;
-  if (!std::getline(std::cin, line)) std::cerr << '\n';
+  const auto line = input::ReadTypedLine(STDIN_FILENO);
+  if (!line) std::cerr << '\n';
   for (const char* yes : {"y", "Y", "yes", "Yes", "YES"}) {
     if (line == yes) return kOk;
   }

@@ -9,8 +9,8 @@
 #include <csignal>
 #include <iostream>
 
-#include "cli/output/whole_file.h"
 #include "common/host/posix/kernel_random.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
@@ -50,9 +50,7 @@ class HiddenInput {
 std::string ReadHiddenLine(int fd, const std::string& prompt) {
   const HiddenInput hidden(fd);
   std::cerr << prompt << std::flush;
-  std::string line;
-  for (char c = 0; read(fd, &c, 1) == 1 && c != '\n';) line += c;
-  return line;
+  return input::ReadTypedLine(fd).value_or("");
 }
 
 }  // namespace
@@ -71,7 +69,7 @@ Result<std::string> SecretIn(std::string_view content) {
 }
 
 Result<std::string> ReadSecretFile(const std::string& path) {
-  const auto content = ReadWholeFile(path);
+  const auto content = input::ReadFile(path, input::kSecret);
   if (!content) return std::unexpected(content.error());
   auto secret = SecretIn(*content);
   if (!secret) return std::unexpected(secret.error().While("cannot use " + path));

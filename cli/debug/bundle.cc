@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
-#include <fstream>
+#include <sstream>
 
 #include "cli/command/pages.h"
 #include "cli/debug/redaction.h"
@@ -15,6 +15,7 @@
 #include "cli/output/progress_bar.h"
 #include "cli/words/moment.h"
 #include "common/codec/compression.h"
+#include "common/input/bounded_read.h"
 #include "common/telemetry/build_version.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/operations.pb.h"
@@ -191,18 +192,12 @@ host::Task<void> Bundle::Collect(Survey survey) {
 }
 
 Result<void> Bundle::AddLogFile(const std::string& path) {
-  std::error_code error;
-  const uintmax_t size = std::filesystem::file_size(path, error);
-  if (error) return Fail(Error::Kind::kIo, "cannot read " + path + ": " + error.message());
-  std::ifstream in(path);
-  if (!in)
-    return Fail(Error::Kind::kIo, "cannot open " + path + ": see that this user may read it");
-  std::string line;
-  // The first line is a part of one, and may be a secret without its name.
-  if (size > kLogBytesMax)
-    std::getline(in.seekg(static_cast<std::streamoff>(size - kLogBytesMax)), line);
+  // A part of a line could be a secret without its name.
+  const auto tail = input::ReadLastLines(path, kLogBytesMax);
+  if (!tail) return std::unexpected(tail.error());
+  std::istringstream lines(*tail);
   std::string text;
-  while (std::getline(in, line)) text += RedactedLine(line);
+  for (std::string line; std::getline(lines, line);) text += RedactedLine(line);
   // Segments of partitions are called .log too.
   if (text.contains('\0')) {
     return Fail(Error::Kind::kInvalid,

@@ -9,6 +9,7 @@
 #include "cli/output/whole_file.h"
 #include "cli/output/yaml.h"
 #include "cli/words/quantity.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
@@ -30,7 +31,8 @@ int WriteDashboards(const Common& common, const DashboardOptions& options) {
       continue;
     }
     const std::string path = fs::path(options.folder) / file;
-    if (const auto there = ReadWholeFile(path); there && *there != text) {
+    const auto there = input::ReadFile(path, input::kState);
+    if (there ? *there != text : there.error().kind != Error::Kind::kNotFound) {
       const int code =
           Confirmed(common, path + " differs, and would be replaced", "Replace " + path + "?");
       if (code != kOk) return code;

@@ -4,17 +4,24 @@
 #include <gflags/gflags.h>
 
 #include <chrono>
-#include <fstream>
-#include <limits>
+#include <sstream>
 
 #include "common/host/posix/download/http_exchange.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::locate {
+namespace {
+
+// Kubernetes stores objects of up to 1.5 MiB.
+constexpr size_t kApiResponseBytesMax = 16 << 20;
+
+}  // namespace
 
 Result<std::string> AskApiServer(const std::string& account, const std::string& path, Verb verb,
                                  const std::string& json) {
   std::string token;
-  if (!(std::ifstream(account + "/token") >> token)) {
+  std::istringstream words(input::ReadFile(account + "/token", input::kSecret).value_or(""));
+  if (!(words >> token)) {
     return Fail(Error::Kind::kIo, "no token in " + account + ": mount the service account's");
   }
   const std::string host = gflags::StringFromEnv("KUBERNETES_SERVICE_HOST", "");
@@ -22,7 +29,7 @@ Result<std::string> AskApiServer(const std::string& account, const std::string& 
   const auto answer =
       host::ExchangeHttp({.scheme = "https", .host = host, .port = port, .path = path},
                          {.authority = account + "/ca.crt",
-                          .bytes_max = std::numeric_limits<size_t>::max(),
+                          .bytes_max = kApiResponseBytesMax,
                           .timeout = Duration::max(),
                           .form = json,
                           .authorization = "Bearer " + token,

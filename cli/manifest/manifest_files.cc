@@ -5,13 +5,11 @@
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
-#include <iostream>
-#include <iterator>
 #include <set>
 
 #include "cli/encoding/saved_text.h"
 #include "cli/manifest/format/rendering.h"
-#include "cli/output/whole_file.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli::manifest {
 namespace {
@@ -62,13 +60,13 @@ void CheckForPruning(Manifest& manifest, const std::string& file, const std::str
 }
 
 void AddFile(Manifest& manifest, const std::string& file, bool will_prune) {
-  const Result<std::string> bytes =
-      file == kStandardInput
-          ? Result<std::string>(std::string(std::istreambuf_iterator<char>(std::cin), {}))
-          : ReadWholeFile(file);
+  const Result<std::string> bytes = file == kStandardInput
+                                        ? input::ReadStandardInput(input::kManifest)
+                                        : input::ReadFile(file, input::kManifest);
   if (!bytes) return manifest.mistakes.push_back({{}, bytes.error().message});
   const size_t before = manifest.objects.size() + manifest.mistakes.size();
-  ParseInto(manifest, file, *bytes, ReadWholeFile);
+  ParseInto(manifest, file, *bytes,
+            [](const std::string& path) { return input::ReadFile(path, input::kPem); });
   const bool defines_nothing = manifest.objects.size() + manifest.mistakes.size() == before;
   if (will_prune) CheckForPruning(manifest, file, *bytes, defines_nothing);
 }
@@ -101,7 +99,8 @@ Manifest ReadManifest(const std::vector<std::string>& paths, bool will_prune) {
 }
 
 Result<std::string> ReadSecret(const SecretReference& reference) {
-  if (reference.is_file) return ReadWholeFile(reference.name);
+  // It may be a private key, with certificates beside it.
+  if (reference.is_file) return input::ReadFile(reference.name, input::kPem);
   const char* value = std::getenv(reference.name.c_str());
   if (value != nullptr) return std::string(value);
   // The name is left out, since it may be the secret itself, put there by a template.

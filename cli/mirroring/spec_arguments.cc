@@ -9,8 +9,8 @@
 #include "cli/command/commands.h"
 #include "cli/connection/secret_input.h"
 #include "cli/mirroring/source/client_config.h"
-#include "cli/output/whole_file.h"
 #include "cli/words/quantity.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
@@ -98,7 +98,7 @@ Result<void> ReadSecretInto(const std::string& path, std::optional<std::string>&
 }
 
 Result<void> FillFromFile(const std::string& path, SourceSettings& settings) {
-  const auto text = ReadWholeFile(path);
+  const auto text = input::ReadFile(path, input::kConfig);
   if (!text) return std::unexpected(text.error());
   const auto config = ParseClientConfig(*text);
   if (!config) return std::unexpected(config.error().While("cannot use " + path));

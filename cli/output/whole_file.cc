@@ -4,19 +4,15 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 
 namespace weir::cli {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr size_t kBytesMax = 16 << 20;
 
 std::unexpected<Error> Cannot(const std::string& what, int error) {
   return Fail(Error::Kind::kIo, "cannot " + what + ": " + std::strerror(error));
@@ -33,18 +29,6 @@ int WriteAll(int fd, std::string_view content) {
 }
 
 }  // namespace
-
-Result<std::string> ReadWholeFile(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::string content;
-  std::array<char, 4096> buffer{};
-  while (in.read(buffer.data(), buffer.size()).gcount() > 0) {
-    content.append(buffer.data(), static_cast<size_t>(in.gcount()));
-    if (content.size() > kBytesMax) return Cannot("read " + path, EFBIG);
-  }
-  if (!in.eof()) return Cannot("read " + path, errno);
-  return content;
-}
 
 Result<void> WriteWholeFile(const std::string& path, std::string_view content, Readers readers) {
   std::error_code failure;

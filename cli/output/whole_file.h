@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Small files, read and written at once.
+// Small files, written at once.
 #pragma once
 
 #include <string>
@@ -8,9 +8,6 @@
 #include "common/base/error.h"
 
 namespace weir::cli {
-
-// Refuses more than 16 MiB.
-Result<std::string> ReadWholeFile(const std::string& path);
 
 enum class Readers { kOwner, kAll };
 

@@ -13,6 +13,7 @@
 #include "cli/output/yaml.h"
 #include "cli/words/quantity.h"
 #include "common/flags/paths.h"
+#include "common/input/bounded_read.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {
@@ -157,7 +158,7 @@ Result<Profiles> ParseProfiles(const std::string& text) {
 Result<Profiles> LoadProfiles() {
   const fs::path path = ProfilesPath();
   if (access(path.c_str(), F_OK) != 0) return Profiles();
-  const auto text = ReadWholeFile(path);
+  const auto text = input::ReadFile(path, input::kProfiles);
   if (!text) return std::unexpected(text.error());
   auto profiles = ParseProfiles(*text);
   if (!profiles) return std::unexpected(profiles.error().While(path.string()));

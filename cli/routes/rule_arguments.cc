@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "cli/output/listing.h"
-#include "cli/output/whole_file.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
@@ -15,8 +15,9 @@ namespace {
 constexpr int kFileDepthMax = 100;
 
 Result<void> AddRule(const std::string& target, const std::string& argument, RouteRules& rules) {
-  const Result<std::string> pattern =
-      argument.starts_with('@') ? ReadWholeFile(argument.substr(1)) : Result<std::string>(argument);
+  const Result<std::string> pattern = argument.starts_with('@')
+                                          ? input::ReadFile(argument.substr(1), input::kRules)
+                                          : Result<std::string>(argument);
   if (!pattern) return std::unexpected(pattern.error());
   if (!google::protobuf::internal::IsStructurallyValidUTF8(target + *pattern)) {
     return Fail(Error::Kind::kInvalid,
@@ -29,7 +30,7 @@ Result<void> AddRule(const std::string& target, const std::string& argument, Rou
 }
 
 Result<Json> ReadJsonFile(const std::string& path) {
-  const auto text = ReadWholeFile(path);
+  const auto text = input::ReadFile(path, input::kRules);
   if (!text) return std::unexpected(text.error());
   bool is_too_deep = false;
   auto within_depth = [&](int depth, Json::parse_event_t, const Json&) {

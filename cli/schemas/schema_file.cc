@@ -6,13 +6,12 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
-#include <iostream>
 #include <optional>
 
 #include "cli/encoding/saved_text.h"
 #include "cli/output/listing.h"
-#include "cli/output/whole_file.h"
 #include "cli/schemas/schema_words.h"
+#include "common/input/bounded_read.h"
 #include "common/schema/limits.h"
 #include "common/schema/schema_json.h"
 
@@ -22,8 +21,6 @@ namespace {
 namespace admin = weir::admin::v1;
 
 constexpr char kBlanks[] = " \t\n";
-// UTF-16 and CRLF make a file larger than its schema.
-constexpr size_t kFileBytesMax = 4 * schema::kSchemaBytesMax;
 
 std::unexpected<Error> Unusable(std::string why) {
   return Fail(Error::Kind::kInvalid, std::move(why));
@@ -119,28 +116,23 @@ Result<void> SetTypeAndText(std::string text, const SchemaArguments& arguments,
   return {};
 }
 
-std::string ReadStandardInput() {
-  std::string bytes(kFileBytesMax + 1, '\0');
-  bytes.resize(static_cast<size_t>(std::cin.read(bytes.data(), std::ssize(bytes)).gcount()));
-  return bytes;
-}
-
 Result<void> SetContent(std::string_view bytes, const SchemaArguments& arguments,
                         admin::Schema& schema) {
-  const auto too_large =
-      Unusable("a schema may have at most " + std::to_string(schema::kSchemaBytesMax) + " bytes");
-  if (bytes.size() > kFileBytesMax) return too_large;
   auto text = DecodedText(bytes);
   if (!text) return std::unexpected(text.error());
-  if (text->size() > schema::kSchemaBytesMax) return too_large;
+  if (text->size() > schema::kSchemaBytesMax) {
+    return Unusable("a schema may have at most " + std::to_string(schema::kSchemaBytesMax) +
+                    " bytes");
+  }
   return SetTypeAndText(*std::move(text), arguments, schema);
 }
 
 }  // namespace
 
 Result<admin::Schema> ReadSchema(const SchemaArguments& arguments) {
-  const Result<std::string> bytes =
-      arguments.file == "-" ? ReadStandardInput() : ReadWholeFile(arguments.file);
+  const Result<std::string> bytes = arguments.file == "-"
+                                        ? input::ReadStandardInput(input::kSchema)
+                                        : input::ReadFile(arguments.file, input::kSchema);
   if (!bytes) return std::unexpected(bytes.error());
   return SchemaIn(*bytes, arguments);
 }
@@ -166,7 +158,7 @@ Result<admin::Schema> SchemaIn(std::string_view bytes, const SchemaArguments& ar
 
 Result<std::string> TextOrFile(const std::string& argument) {
   if (!argument.starts_with('@')) return DecodedText(argument);
-  const auto bytes = ReadWholeFile(argument.substr(1));
+  const auto bytes = input::ReadFile(argument.substr(1), input::kSchema);
   if (!bytes) return bytes;
   auto text = DecodedText(*bytes);
   if (!text) return std::unexpected(text.error().While("cannot use " + argument.substr(1)));

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
-#include <iterator>
 #include <memory>
 
 #include "cli/command/dry_run.h"
@@ -9,6 +8,7 @@
 #include "cli/dev/processes/dev_words.h"
 #include "cli/security/commands.h"
 #include "cli/security/security_change.h"
+#include "common/input/bounded_read.h"
 #include "proto/admin/security.pb.h"
 
 namespace weir::cli {
@@ -34,7 +34,9 @@ Result<std::string> PromptTwice(const std::string& user) {
 
 Result<std::string> NewPassword(const Common& common, const UserOptions& options) {
   if (options.password_file == "-") {
-    auto password = SecretIn(std::string(std::istreambuf_iterator<char>(std::cin), {}));
+    const auto content = input::ReadStandardInput(input::kSecret);
+    if (!content) return std::unexpected(content.error());
+    auto password = SecretIn(*content);
     if (!password) return std::unexpected(password.error().While("cannot use standard input"));
     return password;
   }

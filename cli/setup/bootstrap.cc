@@ -6,12 +6,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <fstream>
 #include <iostream>
 #include <nlohmann/json.hpp>
 
 #include "common/base/concat.h"
 #include "common/base/return_if_error.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::setup {
 namespace {
@@ -40,7 +40,8 @@ Result<void> RunWeir(std::vector<std::string> words, const std::string& output_f
 
 // The state file holds the output of `weir cluster init`.
 bool HasBootstrapped(const std::string& state_file) {
-  const auto output = nlohmann::json::parse(std::ifstream(state_file), nullptr, false);
+  const std::string text = input::ReadFile(state_file, input::kState).value_or("");
+  const auto output = nlohmann::json::parse(text, nullptr, false);
   return output.contains("founded") && output["founded"] != 0;
 }
 

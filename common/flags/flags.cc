@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <fstream>
 #include <iostream>
 #include <map>
 #include <optional>
@@ -16,11 +15,10 @@
 #include "common/flags/page.h"
 #include "common/flags/paths.h"
 #include "common/flags/values.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::flags {
 namespace {
-
-constexpr size_t kFileBytesMax = 1 << 20;
 
 gflags::CommandLineFlagInfo Defined(const std::string& flag) {
   return gflags::GetCommandLineFlagInfoOrDie(flag.c_str());
@@ -67,16 +65,9 @@ Result<std::vector<Assignment>> ReadFile(const std::string& written, const Names
   const auto meant = PathIn(written);
   if (!meant) return Fail(Error::Kind::kInvalid, "--config: " + meant.error().message);
   if (meant->empty()) return std::vector<Assignment>();
-  const std::string& path = *meant;
-  std::ifstream file(path);
-  std::string text(kFileBytesMax, '\0');
-  file.read(text.data(), kFileBytesMax);
-  if (!file.eof()) {
-    return Fail(Error::Kind::kInvalid, "--config: cannot read " + path + ": " +
-                                           (file ? "it has a MiB or more" : std::strerror(errno)));
-  }
-  text.resize(static_cast<size_t>(file.gcount()));
-  return ParseFile(path, text, known);
+  const auto text = input::ReadFile(*meant, input::kConfig);
+  if (!text) return Fail(Error::Kind::kInvalid, "--config: " + text.error().message);
+  return ParseFile(*meant, *text, known);
 }
 
 Result<void> Assign(const Assignment& said) {

@@ -7,11 +7,10 @@
 
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <iostream>
-#include <iterator>
 #include <sstream>
 
+#include "common/input/bounded_read.h"
 #include "controller/inspect/account_listing.h"
 #include "controller/inspect/listing.h"
 #include "controller/inspect/recover_folder.h"
@@ -68,10 +67,10 @@ int InspectLog(const std::string& path) {
 
 // A file holds a serialized weir.metadata.v1.Snapshot.
 int InspectSnapshotFile(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::string bytes{std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>()};
+  auto content = input::ReadFile(path, input::kSnapshot);
+  if (!content) return Complain(content.error().message, kFailed);
+  std::string bytes = *std::move(content);
   metadata::v1::Snapshot parsed;
-  if (!in.good() && !in.eof()) return Complain("cannot read " + path, kFailed);
   if (bytes.empty() || !parsed.ParseFromString(bytes)) {
     return Complain(path + " is no weir.metadata.v1.Snapshot; name such a file, or a folder " +
                         "'quorum' of a controller",

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "common/host/posix/process.h"
+#include "common/input/bounded_read.h"
 #include "controller/quorum/rocksdb/rocksdb_quorum_log.h"
 #include "controller/recovery/recovery.h"
 
@@ -25,9 +26,8 @@ Result<void> AskConsent() {
                 "nothing was changed: there is no terminal to ask at; --yes consents");
   }
   std::cerr << "\nAre the other controllers lost for good? Type 'yes' to recover: " << std::flush;
-  std::string answer;
-  std::getline(std::cin, answer);
-  if (answer != "yes") return Fail(Error::Kind::kUnavailable, "nothing was changed");
+  if (input::ReadTypedLine(STDIN_FILENO) != "yes")
+    return Fail(Error::Kind::kUnavailable, "nothing was changed");
   return {};
 }
 

@@ -2,16 +2,14 @@
 #include "storage/console/flags.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <fstream>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 
 #include "common/flags/addresses.h"
 #include "common/flags/paths.h"
 #include "common/flags/values.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::console {
 namespace {
@@ -53,16 +51,12 @@ Result<http::BaseUrl> ParseUrl(const std::string& text) {
 Result<std::string> ReadSecret(const std::string& written_path) {
   const auto path = flags::PathIn(written_path);
   if (!path) return std::unexpected(path.error());
-  std::ifstream file(*path);
-  std::string secret(kSecretBytesMax + 1, '\0');
-  file.read(secret.data(), std::ssize(secret));
-  if (!file && !file.eof()) {
-    return Invalid("cannot read " + *path + ": " + std::generic_category().message(errno));
-  }
-  secret.resize(static_cast<size_t>(file.gcount()));
+  const auto content = input::ReadFile(*path, input::kSecret);
+  if (!content) return Invalid(content.error().message);
+  std::string secret = *content;
   if (secret.starts_with("\xEF\xBB\xBF")) secret.erase(0, 3);
   secret.erase(secret.find_last_not_of("\r\n") + 1);
-  if (!secret.empty() && !file) return secret;
+  if (!secret.empty() && secret.size() <= kSecretBytesMax) return secret;
   return Invalid(*path + " must hold 1 to " + std::to_string(kSecretBytesMax) + " bytes");
 }
 

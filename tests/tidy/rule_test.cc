@@ -79,6 +79,8 @@ std::vector<Example> Sources() {
        "  Log(\"sleep_for\");\n"},
       {"TestsNeverSleep", "tests/scenario/try.sh", "sleep 3\n", "# No sleep.\nkubectl wait\n"},
       {"OnlyTheCommandCatches", "storage/log/a.cc", "  } catch (...) {\n", "  catch_up();\n"},
+      {"InputIsBounded", "cli/a.cc", "  std::ifstream in(path);\n",
+       "  auto text = input::ReadFile(path, input::kPem);\n"},
       {"FlagsOnlyInMain", "storage/log/a.cc", "DEFINE_int32(a, 1, \"\");\n",
        "#define DEFINE_NOTHING\n"},
       {"TodosAreFiled", "storage/log/a.cc", kTodo + ": later\n", kTodo + "(#12): Later.\n"},

@@ -107,6 +107,25 @@ Findings OnlyTheCommandCatches(const Tree& tree) {
   return findings;
 }
 
+Findings InputIsBounded(const Tree& tree) {
+  static const std::vector<std::string> kPlaces = {
+      // These hand a stream to RecordSource, which limits each record.
+      "cli/main.cc", "cli/records",
+      // These read a few words that the kernel writes.
+      "common/telemetry", "common/host/posix/disk.cc", "common/host/posix/gate/writeback.cc",
+      "common/host/posix/stalls/stall_watchdog.cc",
+      // Users run neither.
+      "bench", "storage/kafka/compiler"};
+  Findings findings;
+  for (const auto& [path, text] : tree) {
+    if (!IsCpp(path) || IsTestCode(path) || IsWithinAny(path, kPlaces)) continue;
+    ForEachLine(path, CodeOnly(text), &findings, [](const std::string& line) {
+      return FirstWord(line, {"std::ifstream", "std::fstream", "std::cin", "fopen(", "LoadFile("});
+    });
+  }
+  return findings;
+}
+
 Findings FlagsOnlyInMain(const Tree& tree) {
   Findings findings;
   for (const auto& [path, text] : tree) {
@@ -329,6 +348,10 @@ std::vector<Rule> SourceRules() {
        "outside cli/, the default build has no exception handlers: call a function that returns "
        "its error.",
        OnlyTheCommandCatches},
+      {"InputIsBounded",
+       "a file or a pipe may be endless: read it with common/input/bounded_read.h, which takes a "
+       "limit.",
+       InputIsBounded},
       {"FlagsOnlyInMain",
        "a flag is a global; main.cc copies flags into a plain Config, and two nodes can live in "
        "one "

@@ -17,21 +17,18 @@
 #include <cstring>
 #include <deque>
 #include <filesystem>
-#include <fstream>
 #include <optional>
 #include <sstream>
 #include <thread>
 
 #include "cli/dev/processes/dev_programs.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
 
 std::string StatOf(int pid) {
-  std::ifstream in("/proc/" + std::to_string(pid) + "/stat");
-  std::stringstream text;
-  text << in.rdbuf();
-  return text.str();
+  return input::ReadFile("/proc/" + std::to_string(pid) + "/stat", input::kState).value_or("");
 }
 
 // A process that has ended and that its parent has not yet asked about still has its pid.
@@ -139,7 +136,8 @@ std::vector<int> OrphansOf(const std::string& folder) {
   for (const auto& entry : fs::directory_iterator("/proc", ignored)) {
     const int pid = std::atoi(entry.path().filename().c_str());
     if (pid <= 0 || fs::read_symlink(entry.path() / "cwd", ignored) != deleted) continue;
-    std::ifstream command(entry.path() / "cmdline");
+    std::istringstream command(
+        input::ReadFile(entry.path() / "cmdline", input::kState).value_or(""));
     for (std::string word; std::getline(command, word, '\0');) {
       if (word.starts_with("--data=node-") || word.starts_with("--data=controller-"))
         pids.push_back(pid);
@@ -198,7 +196,8 @@ bool IsTaken(const std::string& endpoint) {
 }
 
 std::string Tail(const std::string& path, int lines) {
-  std::ifstream in(path);
+  constexpr size_t kTailBytes = 1 << 20;
+  std::istringstream in(input::ReadLastLines(path, kTailBytes).value_or(""));
   std::deque<std::string> last;
   for (std::string line; std::getline(in, line);) {
     last.push_back(line);

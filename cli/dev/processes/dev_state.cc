@@ -9,6 +9,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "common/input/bounded_read.h"
+
 namespace weir::cli {
 
 using Json = nlohmann::ordered_json;
@@ -245,12 +247,11 @@ Result<DevState> ParseDevState(const std::string& text, const std::string& folde
 
 Result<DevState> LoadDevState(const std::string& folder) {
   std::string path = folder + "/dev.json";
-  std::ifstream in(path);
-  if (!in) return Fail(Error::Kind::kNotFound, "there is no " + path);
-  std::stringstream text;
-  text << in.rdbuf();
+  const auto text = input::ReadFile(path, input::kState);
+  if (!text && text.error().kind != Error::Kind::kNotFound) return std::unexpected(text.error());
+  if (!text) return Fail(Error::Kind::kNotFound, "there is no " + path);
   const std::string absolute = std::filesystem::absolute(folder).lexically_normal().string();
-  auto state = ParseDevState(text.str(), absolute);
+  auto state = ParseDevState(*text, absolute);
   if (!state) return std::unexpected(state.error().While("reading " + path));
   return state;
 }

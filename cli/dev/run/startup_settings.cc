@@ -7,6 +7,7 @@
 
 #include "cli/cluster/topic_defaults.h"
 #include "cli/command/consent.h"
+#include "common/input/bounded_read.h"
 #include "common/metadata/cluster_config_table.h"
 
 namespace weir::cli {
@@ -31,7 +32,8 @@ bool DeletesMoreThan(const admin::Config& stored, const std::string& value) {
 
 // Without the file, only the value that the bootstrap has stored may be replaced.
 Json ReadOwnValues(const std::string& path) {
-  const Json read = Json::parse(std::ifstream(path), nullptr, /*allow_exceptions=*/false);
+  const std::string text = input::ReadFile(path, input::kState).value_or("");
+  const Json read = Json::parse(text, nullptr, /*allow_exceptions=*/false);
   return read.is_object() ? read : Json::object({{"min.insync.replicas", "2"}});
 }
 

@@ -14,6 +14,7 @@
 
 #include "cli/command/cluster.h"
 #include "cli/dev/processes/dev_programs.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
@@ -68,9 +69,9 @@ void Supervisor::Start(DevProcess& service, const std::vector<std::string>& comm
       execve(words[0], words.data(), ServiceEnvironment().data());
     return Complain("cannot start " + command.front() + ": " + std::strerror(errno));
   });
-  std::string status;
-  std::getline(std::ifstream("/proc/" + std::to_string(service.pid) + "/stat"), status);
-  service.start_ticks = StartTicksOf(status);
+  const auto status =
+      input::ReadFile("/proc/" + std::to_string(service.pid) + "/stat", input::kState);
+  service.start_ticks = StartTicksOf(status.value_or(""));
 }
 
 std::optional<int> Supervisor::RunStep(const std::function<int()>& step) {

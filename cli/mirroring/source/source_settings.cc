@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "cli/mirroring/source/pem_blocks.h"
-#include "cli/output/whole_file.h"
 #include "cli/words/joined.h"
 #include "cli/words/quantity.h"
 #include "common/flags/values.h"
 #include "common/http/url.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::cli {
 namespace {
@@ -64,7 +64,8 @@ Result<void> ReadPem(const std::optional<PemInput>& input,
                      Result<std::string> (*extract)(std::string_view), std::string& field) {
   if (!input) return {};
   const bool is_file = !input->path.empty();
-  const auto text = is_file ? ReadWholeFile(input->path) : Result<std::string>(input->text);
+  const auto text =
+      is_file ? input::ReadFile(input->path, input::kPem) : Result<std::string>(input->text);
   if (!text) return std::unexpected(text.error().While(input->origin));
   auto blocks = extract(*text);
   if (!blocks) {

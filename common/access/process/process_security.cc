@@ -3,14 +3,12 @@
 
 #include <glog/logging.h>
 
-#include <cerrno>
 #include <chrono>
-#include <fstream>
-#include <system_error>
 #include <utility>
 
 #include "common/access/authentication/authenticator.h"
 #include "common/access/authentication/identity_providers.h"
+#include "common/input/bounded_read.h"
 #include "proto/node/health.pb.h"
 
 namespace weir::access {
@@ -27,14 +25,9 @@ constexpr size_t kSecretBytesMax = 4096;
 
 Result<std::string> ReadTokenSecret(const std::string& path) {
   const std::string flag = "--delegation_token_secret_file: ";
-  std::ifstream file(path);
-  std::string secret(kSecretBytesMax + 1, '\0');
-  file.read(secret.data(), std::ssize(secret));
-  if (!file && !file.eof()) {
-    return Fail(Error::Kind::kInvalid,
-                flag + "cannot read " + path + ": " + std::generic_category().message(errno));
-  }
-  secret.resize(static_cast<size_t>(file.gcount()));
+  const auto content = input::ReadFile(path, input::kSecret);
+  if (!content) return Fail(Error::Kind::kInvalid, flag + content.error().message);
+  std::string secret = *content;
   // Editors differ in these, and all nodes must have the same secret.
   if (secret.starts_with("\xEF\xBB\xBF")) secret.erase(0, 3);
   secret.erase(secret.find_last_not_of("\r\n") + 1);

@@ -6,12 +6,12 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <memory>
 #include <utility>
 
 #include "common/host/posix/download/http_exchange.h"
 #include "common/http/url.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::host {
 namespace {
@@ -24,12 +24,8 @@ Result<std::string> ReadFile(const std::string& path, size_t bytes_max) {
   // Opening a pipe could block for ever.
   std::error_code ignored;
   if (!std::filesystem::is_regular_file(path, ignored)) return Unavailable("there is no such file");
-  std::ifstream file(path, std::ios::binary);
-  std::string text(bytes_max + 1, '\0');
-  file.read(text.data(), std::ssize(text));
-  if (!file.is_open() || file.bad()) return Unavailable("the file cannot be read");
-  text.resize(static_cast<size_t>(file.gcount()));
-  if (text.size() > bytes_max) return DocumentTooLarge(bytes_max);
+  auto text = input::ReadFile(path, {"this file", bytes_max});
+  if (!text) return Unavailable(text.error().message);
   return text;
 }
 
@@ -57,6 +53,9 @@ Result<Url> ParseUrl(std::string_view text) {
 }
 
 Result<void> CheckAuthorityFile(const std::string& path) {
+  // OpenSSL would search an endless file for ever.
+  const auto text = input::ReadFile(path, input::kPem);
+  if (!text) return Fail(Error::Kind::kInvalid, text.error().message);
   const std::unique_ptr<X509_STORE, decltype(&X509_STORE_free)> store(X509_STORE_new(),
                                                                       X509_STORE_free);
   const bool is_loaded = X509_STORE_load_file(store.get(), path.c_str()) == 1;

@@ -76,7 +76,7 @@ TEST_F(CredentialsTest, JudgesACertificateForClientsByItsWholeChain) {
 TEST_F(CredentialsTest, SaysWhatIsWrongWithAFile) {
   const auto& [certificate, key, authority] = node_;
   auto error = [](const TlsFiles& files) { return ErrorOf({.internal = files}); };
-  EXPECT_THAT(error({"/nowhere", key, authority}), HasSubstr("--tls_cert /nowhere: cannot open"));
+  EXPECT_THAT(error({"/nowhere", key, authority}), HasSubstr("--tls_cert: cannot read /nowhere"));
   EXPECT_THAT(error({authority_.folder(), key, authority}), HasSubstr("cannot read"));
   EXPECT_THAT(error({key, key, authority}), HasSubstr("no certificate found"));
   EXPECT_THAT(error({certificate, certificate, authority}), HasSubstr("no private key found"));

@@ -1,26 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/tls/tls_config.h"
 
-#include <fcntl.h>
 #include <glog/logging.h>
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <system_error>
 #include <utility>
 
 #include "common/host/posix/system_clock.h"
 #include "common/host/posix/tls/tls_session.h"
 #include "common/host/posix/trust/system_authorities.h"
+#include "common/input/bounded_read.h"
 
 namespace weir::host {
 namespace {
 
-constexpr size_t kPemBytesMax = 4 << 20;
 // Forward secrecy and AEAD only. AES-128-GCM comes first because it is the fastest.
 constexpr char kTls13Suites[] =
     "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
@@ -237,19 +233,10 @@ Result<void> LoadAndValidate(const TlsSource& source, const PemTexts& texts, Tls
 
 Result<std::string> ReadPemFile(const PemFile& file) {
   if (file.path.empty()) return "";
-  const int fd = open(file.path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return BadFile(file, "cannot open it: " + std::generic_category().message(errno));
-  std::string text;
-  std::array<char, 4096> block;
-  ssize_t got = 0;
-  while (text.size() <= kPemBytesMax && (got = read(fd, block.data(), block.size())) > 0) {
-    text.append(block.data(), static_cast<size_t>(got));
-  }
-  const int error = errno;
-  close(fd);
-  if (got < 0) return BadFile(file, "cannot read it: " + std::generic_category().message(error));
-  if (text.size() > kPemBytesMax) return BadFile(file, "it is too large to be a PEM file");
-  return text;
+  auto text = input::ReadFile(file.path, input::kPem);
+  if (text) return text;
+  return Fail(Error::Kind::kInvalid,
+              (file.flag.empty() ? "" : file.flag + ": ") + text.error().message);
 }
 
 Result<PemTexts> ReadPemFiles(const TlsSource& source) {
