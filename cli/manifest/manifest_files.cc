@@ -17,6 +17,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kStandardInput[] = "<stdin>";
+// Links to directories can make a small tree look endless.
+constexpr size_t kDirectoryEntriesMax = 200'000;
 
 bool IsYamlFile(const fs::path& path) {
   std::string extension = path.extension().string();
@@ -30,7 +32,12 @@ Result<std::set<std::string>> FilesBelow(const std::string& directory) {
   std::error_code failure;
   fs::recursive_directory_iterator at(directory, fs::directory_options::follow_directory_symlink,
                                       failure);
-  for (; !failure && at != fs::recursive_directory_iterator(); at.increment(failure)) {
+  for (size_t count = 0; !failure && at != fs::recursive_directory_iterator();
+       at.increment(failure)) {
+    if (++count > kDirectoryEntriesMax) {
+      return Invalid(directory + " has more than " + std::to_string(kDirectoryEntriesMax) +
+                     " entries: name the directories that hold the manifests");
+    }
     std::error_code ignored;
     if (at->path().filename().string().starts_with('.')) {
       at.disable_recursion_pending();
@@ -87,9 +94,14 @@ Manifest ReadManifest(const std::vector<std::string>& paths, bool will_prune) {
       continue;
     }
     for (const std::string& file : *files) {
+      if (manifest.is_beyond_limits()) break;
       const std::string real = fs::canonical(file, ignored).string();
       if (seen.insert(real.empty() ? file : real).second) AddFile(manifest, file, will_prune);
     }
+  }
+  if (manifest.is_beyond_limits()) {
+    manifest.mistakes.insert(manifest.mistakes.begin(),
+                             {{}, "the input was not read to its end, because of these errors"});
   }
   // It is what a failed command leaves in a pipe.
   if (manifest.objects.empty() && manifest.mistakes.empty()) {

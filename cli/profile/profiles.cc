@@ -79,6 +79,20 @@ Result<Profile> ReadProfile(const YAML::Node& node) {
   return profile;
 }
 
+// An alias repeats a text without taking space in the file.
+size_t TextBytesOf(const YAML::Node& profile) {
+  size_t bytes = 0;
+  if (!profile.IsMap()) return bytes;
+  for (const auto& member : profile)
+    bytes += member.first.Scalar().size() + member.second.Scalar().size();
+  return bytes;
+}
+
+std::string TooManyProfiles() {
+  return "the profiles may have at most " + std::to_string(input::kProfiles.bytes_max >> 20) +
+         " MiB together: delete or shorten some";
+}
+
 Result<Profiles> Read(const YAML::Node& root) {
   if (root.IsNull()) return Profiles();
   if (auto keys = CheckKeys(root, "current", "profiles"); !keys)
@@ -87,7 +101,11 @@ Result<Profiles> Read(const YAML::Node& root) {
   const YAML::Node all = root["profiles"];
   if (all && !all.IsNull() && !all.IsMap())
     return WrongAt(all.Mark(), "write 'NAME:' for each profile");
+  size_t expanded_bytes = 0;
   for (const auto& each : all) {
+    expanded_bytes += TextBytesOf(each.second);
+    if (expanded_bytes > input::kProfiles.bytes_max)
+      return WrongAt(each.first.Mark(), TooManyProfiles());
     const auto profile = ReadProfile(each.second);
     if (!profile) return std::unexpected(profile.error());
     const std::string name = each.first.Scalar();
@@ -171,7 +189,10 @@ Result<void> SaveProfiles(const Profiles& profiles) {
   const fs::path path = ProfilesPath();
   if (path.empty())
     return Fail(Error::Kind::kInvalid, "profiles have no place: set HOME or XDG_CONFIG_HOME");
-  return WriteWholeFile(path, ToText(profiles), Readers::kOwner);
+  const std::string text = ToText(profiles);
+  if (text.size() > input::kProfiles.bytes_max)
+    return Fail(Error::Kind::kInvalid, TooManyProfiles());
+  return WriteWholeFile(path, text, Readers::kOwner);
 }
 
 }  // namespace weir::cli

@@ -7,12 +7,10 @@
 
 #include "cli/output/listing.h"
 #include "common/input/bounded_read.h"
+#include "common/input/json_size.h"
 
 namespace weir::cli {
 namespace {
-
-// Above the cluster's limit for patterns. Printing JSON is recursive.
-constexpr int kFileDepthMax = 100;
 
 Result<void> AddRule(const std::string& target, const std::string& argument, RouteRules& rules) {
   const Result<std::string> pattern = argument.starts_with('@')
@@ -32,15 +30,11 @@ Result<void> AddRule(const std::string& target, const std::string& argument, Rou
 Result<Json> ReadJsonFile(const std::string& path) {
   const auto text = input::ReadFile(path, input::kRules);
   if (!text) return std::unexpected(text.error());
-  bool is_too_deep = false;
-  auto within_depth = [&](int depth, Json::parse_event_t, const Json&) {
-    is_too_deep |= depth > kFileDepthMax;
-    return !is_too_deep;
-  };
+  if (const auto size = input::CheckJsonSize(*text, input::kRuleJson); !size) {
+    return Fail(Error::Kind::kInvalid, path + " " + size.error().message);
+  }
   try {
-    Json json = Json::parse(*text, within_depth);
-    if (!is_too_deep) return json;
-    return Fail(Error::Kind::kInvalid, path + " is nested too deeply");
+    return Json::parse(*text);
   } catch (const Json::exception& error) {
     // The message starts with "[json.exception...] ".
     const std::string message = error.what();

@@ -12,6 +12,10 @@ namespace {
 using weir::admin::v1::Acl;
 using weir::admin::v1::AclFilter;
 
+// As many as a cluster can hold.
+constexpr size_t kExpandedAclsMax = 200'000;
+constexpr size_t kExpandedAclBytesMax = 128 << 20;
+
 // The enums of the admin API and of common/security both have Kafka's numbers.
 template <class Message>
 void SetResource(Message& message, const ResourcePattern& resource) {
@@ -57,13 +61,22 @@ Result<std::vector<Value>> ParseEach(const std::vector<std::string>& texts,
 
 // Each of `messages` once for each of `values`, with the value set by `set`.
 template <class Message, class Value, class Set>
-void Expand(std::vector<Message>& messages, const std::vector<Value>& values, Set set) {
-  if (values.empty()) return;
+Result<void> Expand(std::vector<Message>& messages, const std::vector<Value>& values, Set set) {
+  if (values.empty()) return {};
+  RETURN_IF_ERROR(CheckAclCount(messages.size() * values.size()));
+  size_t bytes = 0;
+  for (const Message& message : messages) bytes += message.ByteSizeLong() * values.size();
+  if (bytes > kExpandedAclBytesMax) {
+    return Fail(Error::Kind::kInvalid,
+                "the names in these ACLs are too long: together they may have " +
+                    std::to_string(kExpandedAclBytesMax >> 20) + " MiB");
+  }
   std::vector<Message> expanded;
   for (const Message& message : messages) {
     for (const Value& value : values) set(expanded.emplace_back(message), value);
   }
   messages = std::move(expanded);
+  return {};
 }
 
 // What rules and filters have in common: all but hosts.
@@ -81,14 +94,22 @@ Result<std::vector<Message>> Combinations(const AclArguments& arguments) {
   if (!operations) return std::unexpected(operations.error());
   const auto resources = ParseEach(arguments.resources, ParseResource);
   if (!resources) return std::unexpected(resources.error());
-  Expand(messages, *resources, SetResource<Message>);
-  Expand(messages, *operations, [](Message& message, security::Operation operation) {
+  RETURN_IF_ERROR(Expand(messages, *resources, SetResource<Message>));
+  const auto set_operation = [](Message& message, security::Operation operation) {
     message.set_operation(static_cast<Acl::Operation>(operation));
-  });
+  };
+  RETURN_IF_ERROR(Expand(messages, *operations, set_operation));
   return messages;
 }
 
 }  // namespace
+
+Result<void> CheckAclCount(size_t count) {
+  if (count <= kExpandedAclsMax) return {};
+  return Fail(Error::Kind::kInvalid,
+              "there would be more than " + std::to_string(kExpandedAclsMax) +
+                  " ACLs, one for each operation, resource and host: use prefixes and CIDR blocks");
+}
 
 Result<std::vector<Acl>> AclsOf(const AclArguments& arguments) {
   auto acls = Combinations<Acl>(arguments);
@@ -101,7 +122,8 @@ Result<std::vector<Acl>> AclsOf(const AclArguments& arguments) {
   }
   const auto hosts = ParseEach(arguments.hosts, ParseHost);
   if (!hosts) return std::unexpected(hosts.error());
-  Expand(*acls, *hosts, [](Acl& acl, const std::string& host) { acl.set_host(host); });
+  const auto set_host = [](Acl& acl, const std::string& host) { acl.set_host(host); };
+  RETURN_IF_ERROR(Expand(*acls, *hosts, set_host));
   return acls;
 }
 
@@ -117,9 +139,10 @@ Result<std::vector<AclFilter>> FiltersOf(const AclArguments& arguments) {
     }
   }
   // Kafka's tools can store any text as a host.
-  Expand(*filters, arguments.hosts, [](AclFilter& filter, const std::string& text) {
+  const auto set_host = [](AclFilter& filter, const std::string& text) {
     filter.set_host(ParseHost(text).value_or(text));
-  });
+  };
+  RETURN_IF_ERROR(Expand(*filters, arguments.hosts, set_host));
   return filters;
 }
 

@@ -24,6 +24,9 @@ struct AclArguments {
   std::vector<std::string> groups;
 };
 
+// Refuses more ACLs than a cluster can hold.
+Result<void> CheckAclCount(size_t count);
+
 // One for each combination of operation, resource and host.
 Result<std::vector<weir::admin::v1::Acl>> AclsOf(const AclArguments& arguments);
 Result<std::vector<weir::admin::v1::AclFilter>> FiltersOf(const AclArguments& arguments);

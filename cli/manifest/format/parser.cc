@@ -30,6 +30,8 @@ namespace {
 
 using Shape = YamlNode::Shape;
 
+constexpr size_t kMistakesMax = 10'000;
+
 std::string WithoutPrefix(const std::string& text, std::string_view prefix) {
   return text.starts_with(prefix) ? text.substr(prefix.size()) : text;
 }
@@ -77,17 +79,17 @@ std::string UnknownKey(const std::string& key, const std::vector<std::string>& k
 // Reads one map into an object. It goes on after a mistake, to report the others too.
 class ObjectParser {
  public:
-  ObjectParser(const std::string& file, const FileReader& read_file, Diagnostics& mistakes)
-      : read_file_(read_file), mistakes_(mistakes) {
+  ObjectParser(const std::string& file, const FileReader& read_file, Manifest& manifest)
+      : read_file_(read_file), manifest_(manifest) {
     object_.place.file = file;
   }
 
   std::optional<Object> Parse(const YamlNode& node) && {
     object_.place.line = node.line;
     if (!ReadId(node)) return std::nullopt;
-    const size_t mistakes_before = mistakes_.size();
+    const size_t mistakes_before = manifest_.mistakes.size();
     for (const YamlNode& member : node.children) Read(member);
-    if (mistakes_.size() == mistakes_before) Complete(node);
+    if (manifest_.mistakes.size() == mistakes_before) Complete(node);
     return std::move(object_);
   }
 
@@ -95,7 +97,9 @@ class ObjectParser {
   Kind kind() const { return object_.id.kind; }
 
   bool Reject(const YamlNode& node, std::string message) {
-    mistakes_.push_back({object_.place.At(node.line), std::move(message)});
+    if (manifest_.mistakes.size() < kMistakesMax) {
+      manifest_.mistakes.push_back({object_.place.At(node.line), std::move(message)});
+    }
     return false;
   }
 
@@ -161,6 +165,10 @@ class ObjectParser {
       auto pem = is_inline ? Result<std::string>(written) : read_file_(PathOf(written));
       if (pem) pem = CertificatesIn(*pem);
       if (!Accept(node, pem, node.key + ":")) return false;
+      manifest_.expanded_bytes += pem->size();
+      if (manifest_.expanded_bytes > kExpandedBytesMax) {
+        return Reject(node, "the manifests name too many certificates: apply them in parts");
+      }
       value->shown = *pem;
     }
     if ((node.key == "topics" || node.key == "groups") && value->shown.empty()) {
@@ -222,7 +230,9 @@ class ObjectParser {
 
   void ReadEach(const YamlNode& node, bool (ObjectParser::*read)(const YamlNode&)) {
     if (node.shape == Shape::kNull) return;
-    for (const YamlNode* item : ItemsIn(node)) (this->*read)(*item);
+    for (const YamlNode* item : ItemsIn(node)) {
+      if (!manifest_.is_beyond_limits()) (this->*read)(*item);
+    }
   }
 
   bool ReadMember(const YamlNode& node) {
@@ -279,6 +289,8 @@ class ObjectParser {
       return Reject(*node.Find("hosts"), WithoutPrefix(messages.error().message, "--host: "));
     }
     if (!Accept(node, messages)) return false;
+    manifest_.acl_count += messages->size();
+    if (!Accept(node, CheckAclCount(manifest_.acl_count))) return false;
     for (const admin::Acl& message : *messages) {
       const auto acl = security::FromMessage(message);
       if (!acl) return Reject(node, acl.error().message);
@@ -320,7 +332,7 @@ class ObjectParser {
   }
 
   const FileReader& read_file_;
-  Diagnostics& mistakes_;
+  Manifest& manifest_;
   Object object_;
   // Of the ACL rules that are being read.
   std::string permission_;
@@ -345,13 +357,19 @@ Result<std::string> NormalName(Kind kind, const std::string& name) {
   return IfValid(name, metadata::ValidateTopicName(name));
 }
 
+bool Manifest::is_beyond_limits() const {
+  return expanded_bytes > kExpandedBytesMax || !CheckAclCount(acl_count) ||
+         mistakes.size() >= kMistakesMax;
+}
+
 void ParseInto(Manifest& manifest, const std::string& file, std::string_view bytes,
                const FileReader& read_file) {
-  const auto documents = ParseYaml(file, bytes);
+  const auto documents = ParseYaml(file, bytes, manifest.expanded_bytes);
   if (!documents) return manifest.mistakes.push_back(documents.error());
   for (const YamlNode& document : *documents) {
     for (const YamlNode* node : ItemsIn(document)) {
-      auto object = ObjectParser(file, read_file, manifest.mistakes).Parse(*node);
+      if (manifest.is_beyond_limits()) return;
+      auto object = ObjectParser(file, read_file, manifest).Parse(*node);
       if (!object) continue;
       const auto [first, is_new] = manifest.objects.try_emplace(object->id, *object);
       if (is_new) continue;

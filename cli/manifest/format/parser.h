@@ -14,6 +14,12 @@ namespace weir::cli::manifest {
 struct Manifest {
   Objects objects;
   Diagnostics mistakes;
+  // The limits on these hold for all files together.
+  size_t expanded_bytes = 0;
+  size_t acl_count = 0;
+
+  // A limit is passed, which a mistake reports, so reading on would only cost time and memory.
+  bool is_beyond_limits() const;
 };
 
 using FileReader = std::function<Result<std::string>(const std::string& path)>;

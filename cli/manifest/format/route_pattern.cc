@@ -9,12 +9,10 @@
 #include <utility>
 
 #include "common/flags/values.h"
+#include "common/input/json_size.h"
 
 namespace weir::cli::manifest {
 namespace {
-
-// Above the cluster's limit for patterns.
-constexpr int kPatternDepthMax = 100;
 
 Json Sorted(const Json& value) {
   if (value.is_number_float()) {
@@ -67,18 +65,18 @@ Result<Json> JsonOfNode(const YamlNode& node) {
 }  // namespace
 
 Result<Json> NormalPattern(std::string_view json) {
-  bool is_too_deep = false;
+  if (const auto size = input::CheckJsonSize(json, input::kRuleJson); !size) {
+    return Invalid("the pattern " + size.error().message);
+  }
   std::map<int, std::set<std::string>> names;
   std::optional<std::string> repeated;
   const auto inspect = [&](int depth, Json::parse_event_t event, const Json& value) {
     if (event == Json::parse_event_t::object_start) names[depth + 1].clear();
     if (event == Json::parse_event_t::key && !names[depth].insert(TextOf(value)).second)
       repeated = TextOf(value);
-    is_too_deep |= depth > kPatternDepthMax;
-    return !is_too_deep;
+    return true;
   };
   const Json parsed = Json::parse(std::string(json), inspect, /*allow_exceptions=*/false);
-  if (is_too_deep) return Invalid("the pattern is nested too deeply");
   if (repeated)
     return Invalid("the pattern has the name " + flags::Printable(*repeated) +
                    " twice: put its values into one list");

@@ -8,12 +8,15 @@
 
 #include <algorithm>
 #include <cctype>
+#include <iterator>
 #include <map>
 #include <optional>
+#include <span>
 #include <sstream>
 #include <utility>
 
 #include "cli/encoding/saved_text.h"
+#include "common/base/concat.h"
 #include "common/flags/values.h"
 #include "common/text/utf8.h"
 
@@ -24,8 +27,11 @@ using Shape = YamlNode::Shape;
 
 constexpr std::string_view kNoBreakSpace = "\u00A0";
 constexpr size_t kDepthMax = 100;
-// Aliases of aliases grow exponentially.
-constexpr size_t kAliasedBytesMax = size_t{256} << 20;
+constexpr size_t kMapKeysMax = 10'000;
+// yaml-cpp splits all that is within brackets into tokens before it reports the first value, and a
+// token takes a hundred bytes. So the characters that begin one are counted first.
+constexpr std::string_view kIndicators = "[{,:&*!?";
+constexpr size_t kIndicatorsMax = 2'000'000;
 
 // What yaml-cpp would misread without an error.
 std::optional<std::string> FlawOf(std::string_view line) {
@@ -47,11 +53,19 @@ std::expected<std::string, Diagnostic> CleanText(const std::string& file, std::s
   std::istringstream lines(AsUtf8WithLf(bytes));
   std::string text;
   int number = 0;
+  size_t indicators = 0;
   for (std::string line; std::getline(lines, line);) {
     ++number;
     // Files that were concatenated have a byte-order mark each.
     if (line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
     if (auto flaw = FlawOf(line)) return std::unexpected(Diagnostic{{file, number}, *flaw});
+    indicators += std::ranges::count_if(line, [](char c) { return kIndicators.contains(c); });
+    if (indicators > kIndicatorsMax) {
+      return std::unexpected(
+          Diagnostic{{file, number},
+                     Concat("a file may have at most ", kIndicatorsMax, " of the characters ",
+                            kIndicators, " together: split it into several files")});
+    }
     // Only a blank line or a comment can still begin with a tab, which yaml-cpp trips over.
     const size_t start = std::min(line.find_first_not_of(" \t"), line.size());
     text += std::string(start, ' ') + line.substr(start) + '\n';
@@ -60,17 +74,31 @@ std::expected<std::string, Diagnostic> CleanText(const std::string& file, std::s
   return text + "---\n";
 }
 
-// Its bytes in memory, or more than any budget if it is too deep.
-size_t WeightOf(const YamlNode& node, size_t depth) {
-  if (depth > kDepthMax) return kAliasedBytesMax + 1;
+// An anchor may stand before the value. The line may be the whole file, so its end is not searched.
+bool IsInFirstLine(std::string_view value, std::string_view text) {
+  for (size_t at = 0; at < text.size() && text[at] != '\n'; ++at) {
+    if (text.substr(at).starts_with(value)) return !value.contains('\n');
+  }
+  return false;
+}
+
+// Its bytes in memory.
+size_t WeightOf(const YamlNode& node) {
   size_t weight = sizeof(node) + node.key.size() + node.text.size();
-  for (const YamlNode& child : node.children) weight += WeightOf(child, depth + 1);
+  for (const YamlNode& child : node.children) weight += WeightOf(child);
   return weight;
+}
+
+size_t DepthOf(const YamlNode& node) {
+  size_t depth = 0;
+  for (const YamlNode& child : node.children) depth = std::max(depth, 1 + DepthOf(child));
+  return depth;
 }
 
 class TreeBuilder final : public YAML::EventHandler {
  public:
-  TreeBuilder(std::string file, std::string_view text) : file_(std::move(file)), text_(text) {}
+  TreeBuilder(std::string file, std::string_view text, size_t& expanded_bytes)
+      : file_(std::move(file)), text_(text), expanded_bytes_(expanded_bytes) {}
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     // yaml-cpp reports a stray comma as documents without end.
@@ -80,14 +108,14 @@ class TreeBuilder final : public YAML::EventHandler {
   }
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
-    Add({.line = mark.line + 1}, anchor);
+    if (Charge(mark.line + 1, sizeof(YamlNode))) Add({.line = mark.line + 1}, anchor);
   }
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    if (mistake_) return;
     const int line = mark.line + 1;
     const auto found = anchors_.find(anchor);
     if (found == anchors_.end()) return Reject(line, "an alias cannot be inside its own anchor");
-    aliased_bytes_ += WeightOf(found->second, open_.size());
-    if (aliased_bytes_ > kAliasedBytesMax) return Reject(line, "the aliases expand to too much");
+    if (!CheckDepth(line, DepthOf(found->second)) || !Charge(line, WeightOf(found->second))) return;
     YamlNode copy = found->second;
     copy.line = line;
     Add(std::move(copy), YAML::NullAnchor);
@@ -96,6 +124,7 @@ class TreeBuilder final : public YAML::EventHandler {
                 const std::string& value) override {
     CheckTag(mark, tag);
     last_line_ = mark.line + 1;
+    if (!Charge(last_line_, sizeof(YamlNode) + value.size())) return;
     if (tag == "?" && (value.starts_with("\u201C") || value.starts_with("\u2018"))) {
       Reject(last_line_, "this line has curly quotes: use straight ones");
     }
@@ -103,8 +132,7 @@ class TreeBuilder final : public YAML::EventHandler {
     const std::string_view rest =
         text_.substr(std::min(static_cast<size_t>(mark.pos), text_.size()));
     const bool is_item = !open_.empty() && open_.back().node.shape == Shape::kList;
-    if (is_item && tag == "?" && value.contains(' ') &&
-        !rest.substr(0, rest.find('\n')).contains(value)) {
+    if (is_item && tag == "?" && value.contains(' ') && !IsInFirstLine(value, rest)) {
       Reject(last_line_ + 1,
              "this line continues the item above: add a dash or a comma, or put both in quotes");
     }
@@ -144,9 +172,25 @@ class TreeBuilder final : public YAML::EventHandler {
     Reject(mark.line + 1, "tags are not supported: put a value that begins with ! in quotes");
   }
 
+  // False after any mistake, so that nothing more is built.
+  bool Charge(int line, size_t bytes) {
+    if (mistake_) return false;
+    expanded_bytes_ += bytes;
+    if (expanded_bytes_ <= kExpandedBytesMax) return true;
+    Reject(line, Concat("the manifests and their aliases expand to more than ",
+                        kExpandedBytesMax >> 20, " MiB: apply them in parts"));
+    return false;
+  }
+
+  bool CheckDepth(int line, size_t levels) {
+    if (open_.size() + levels <= kDepthMax) return true;
+    Reject(line, Concat("this is nested too deeply: the limit is ", kDepthMax, " levels"));
+    return false;
+  }
+
   void Open(Shape shape, const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor) {
     CheckTag(mark, tag);
-    if (open_.size() >= kDepthMax) Reject(mark.line + 1, "this is nested too deeply");
+    if (CheckDepth(mark.line + 1, 1)) Charge(mark.line + 1, sizeof(YamlNode));
     open_.push_back({.node = {.shape = shape, .line = mark.line + 1}, .anchor = anchor});
   }
 
@@ -158,12 +202,18 @@ class TreeBuilder final : public YAML::EventHandler {
       if (!closed.key_lines.try_emplace(member.key, member.line).second) continue;
       closed.node.children.push_back(std::move(member));
     }
+    if (closed.key_lines.size() > kMapKeysMax) {
+      Reject(closed.node.line, Concat("a map may have at most ", kMapKeysMax, " keys"));
+    }
     Add(std::move(closed.node), closed.anchor);
   }
 
   void Add(YamlNode node, YAML::anchor_t anchor) {
     if (mistake_) return;
-    if (anchor != YAML::NullAnchor) anchors_[anchor] = node;
+    if (anchor != YAML::NullAnchor) {
+      if (!Charge(node.line, WeightOf(node))) return;
+      anchors_[anchor] = node;
+    }
     if (open_.empty()) {
       if (node.shape != Shape::kNull) documents_.push_back(std::move(node));
     } else if (open_.back().node.shape == Shape::kList) {
@@ -182,7 +232,7 @@ class TreeBuilder final : public YAML::EventHandler {
     const YamlNode key = std::move(*map.key);
     map.key.reset();
     node.line = key.line;
-    if (key.is_plain && key.text == "<<") return Merge(map, node);
+    if (key.is_plain && key.text == "<<") return Merge(map, std::move(node));
     if (const auto [first, is_new] = map.key_lines.try_emplace(key.text, key.line); !is_new) {
       return Reject(key.line, "the key " + flags::Printable(key.text) + " is already in line " +
                                   std::to_string(first->second) +
@@ -193,21 +243,21 @@ class TreeBuilder final : public YAML::EventHandler {
     map.node.children.push_back(std::move(node));
   }
 
-  void Merge(Collection& map, const YamlNode& value) {
+  void Merge(Collection& map, YamlNode value) {
     const bool is_list = value.shape == Shape::kList;
-    for (const YamlNode& source : is_list ? value.children : std::vector<YamlNode>(1, value)) {
+    for (YamlNode& source : is_list ? std::span(value.children) : std::span(&value, 1)) {
       if (source.shape != Shape::kMap) return Reject(value.line, "<< takes a map, as in <<: *base");
-      map.merged.insert(map.merged.end(), source.children.begin(), source.children.end());
+      std::ranges::move(source.children, std::back_inserter(map.merged));
     }
   }
 
   const std::string file_;
   const std::string_view text_;
+  size_t& expanded_bytes_;
   std::vector<YamlNode> documents_;
   std::vector<Collection> open_;
   std::map<YAML::anchor_t, YamlNode> anchors_;
   std::optional<Diagnostic> mistake_;
-  size_t aliased_bytes_ = 0;
   int document_start_ = -1;
   int last_line_ = 1;
 };
@@ -233,11 +283,12 @@ const YamlNode* YamlNode::Find(std::string_view member) const {
 }
 
 std::expected<std::vector<YamlNode>, Diagnostic> ParseYaml(const std::string& file,
-                                                           std::string_view bytes) {
+                                                           std::string_view bytes,
+                                                           size_t& expanded_bytes) {
   const auto text = CleanText(file, bytes);
   if (!text) return std::unexpected(text.error());
   std::istringstream input(*text);
-  TreeBuilder builder(file, *text);
+  TreeBuilder builder(file, *text, expanded_bytes);
   try {
     YAML::Parser parser(input);
     while (!builder.mistake() && parser.HandleNextDocument(builder)) continue;

@@ -3,6 +3,7 @@
 // text, so that `no` and `007` are names. Pure.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <expected>
 #include <string>
@@ -29,8 +30,13 @@ struct YamlNode {
   const YamlNode* Find(std::string_view member) const;
 };
 
-// Empty documents are left out. The error quotes no value.
+// What the files of one command may expand to. A small file can hold aliases of aliases.
+inline constexpr size_t kExpandedBytesMax = size_t{256} << 20;
+
+// Empty documents are left out. The error quotes no value. It adds the memory of each node that it
+// builds or copies to `expanded_bytes`, and fails when that passes the limit.
 std::expected<std::vector<YamlNode>, Diagnostic> ParseYaml(const std::string& file,
-                                                           std::string_view bytes);
+                                                           std::string_view bytes,
+                                                           size_t& expanded_bytes);
 
 }  // namespace weir::cli::manifest
