@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "client/driver/record_bytes.h"
 #include "common/codec/payload.h"
 
 namespace weir::client {
@@ -13,6 +12,8 @@ constexpr Routing::Patience kPatience{.overall = std::chrono::seconds(3),
                                       .attempt = std::chrono::seconds(1)};
 constexpr Duration kBoundsTimeout = std::chrono::seconds(3);
 constexpr int32_t kFetchBytes = 1 << 20;
+// The memory of the records that are handed over at once, beyond one large record.
+constexpr size_t kHandOverBytes = 16 << 20;
 
 // Where a consumer's view of the log ends, by an OffsetsResponse or a FetchResponse.
 template <class Response>
@@ -93,15 +94,25 @@ void Consumer::Start() {
 
 void Consumer::Pause() {
   paused_ = true;
-  for (auto& [request, line] : lines_) {
-    if (line->stream() != nullptr) line->stream()->PauseReading();
-  }
+  SteerStreams();
 }
 
 void Consumer::Resume() {
   paused_ = false;
+  if (!arrivals_.empty()) DrainLater();
+  SteerStreams();
+}
+
+void Consumer::SteerStreams() {
+  const bool pauses = paused_ || !arrivals_.empty();
+  if (std::exchange(are_streams_paused_, pauses) == pauses) return;
   for (auto& [request, line] : lines_) {
-    if (line->stream() != nullptr) line->stream()->ResumeReading();
+    if (line->stream() == nullptr) continue;
+    if (pauses) {
+      line->stream()->PauseReading();
+    } else {
+      line->stream()->ResumeReading();
+    }
   }
 }
 
@@ -180,7 +191,7 @@ void Consumer::CarryOut(effect::Follow& follow) {
   }
   auto line = std::make_shared<FollowLine>(*this, follow);
   lines_[follow.request] = line;
-  line->Open(*endpoint, follow, paused_);
+  line->Open(*endpoint, follow, are_streams_paused_);
 }
 
 void Consumer::CarryOut(effect::Cancel& cancel) {
@@ -210,34 +221,72 @@ void Consumer::Received(uint64_t request, PartitionIndex partition, const Bytes&
   weir::log::v1::FetchResponse header;
   auto payload =
       codec::SplitPayload(message, weir::log::v1::FetchResponse::kRecordsFieldNumber, &header);
-  Answer<std::vector<ReadRecord>> records =
-      payload ? DecodeBatches(*payload)
-              : Refuse(ErrorCode::kCorruptMessage, "the leader's answer is no Protobuf");
   const auto end = ReadableEnd(header, read_committed_);
-  if (records && !end) records = std::unexpected(end.error());
-  if (!records) {
-    if (auto it = lines_.find(request); it != lines_.end()) {
-      it->second->Drop();
-      lines_.erase(it);
-    }
-    core_.FollowEnded(request, records.error(), host_.clock.Now());
-  } else if (header.has_preferred_replica()) {
-    core_.Redirected(request, NodeId(header.preferred_replica()), host_.clock.Now());
-  } else {
-    if (events_.high_watermark) events_.high_watermark(partition, *end);
-    core_.Fetched(request,
-                  FetchedRun{.high_watermark = *end,
-                             .next_offset = Offset(header.next_offset()),
-                             .records = std::move(*records)},
-                  host_.clock.Now());
+  if (!payload) {
+    return Ended(request, {ErrorCode::kCorruptMessage, "the leader's answer is no Protobuf"});
   }
-  Carry();
+  if (!end) return Ended(request, end.error());
+  arrivals_.push_back({.request = request,
+                       .partition = partition,
+                       .decoder = BatchDecoder(*payload),
+                       .high_watermark = *end,
+                       .next_offset = Offset(header.next_offset())});
+  if (header.has_preferred_replica()) arrivals_.back().nearest = NodeId(header.preferred_replica());
+  Drain();
 }
 
 void Consumer::Ended(uint64_t request, const Refusal& refusal) {
-  lines_.erase(request);
-  core_.FollowEnded(request, refusal, host_.clock.Now());
-  Carry();
+  arrivals_.push_back({.request = request, .end = refusal});
+  Drain();
+}
+
+void Consumer::Drain() {
+  while (!arrivals_.empty() && !paused_ && !is_drain_posted_) {
+    if (HandOver(arrivals_.front())) arrivals_.pop_front();
+    Carry();
+    if (handed_bytes_ >= kHandOverBytes) DrainLater();
+  }
+  SteerStreams();
+}
+
+void Consumer::DrainLater() {
+  if (std::exchange(is_drain_posted_, true)) return;
+  host_.strand.Post(lifetime_.Bind([this] {
+    is_drain_posted_ = false;
+    handed_bytes_ = 0;
+    Drain();
+  }));
+}
+
+bool Consumer::HandOver(Arrival& arrival) {
+  const Instant now = host_.clock.Now();
+  const auto line = lines_.find(arrival.request);
+  if (arrival.end) {
+    if (line != lines_.end()) {
+      line->second->Drop();
+      lines_.erase(line);
+    }
+    core_.FollowEnded(arrival.request, *arrival.end, now);
+    return true;
+  }
+  if (line == lines_.end()) return true;
+  if (arrival.nearest) {
+    core_.Redirected(arrival.request, *arrival.nearest, now);
+    return true;
+  }
+  BatchDecoder& decoder = arrival.decoder;
+  FetchedRun run{.high_watermark = arrival.high_watermark, .next_offset = arrival.next_offset};
+  const size_t bytes_before = decoder.decoded_bytes();
+  const auto decoded = decoder.Decode(kHandOverBytes, run.records);
+  handed_bytes_ += decoder.decoded_bytes() - bytes_before;
+  if (!decoded) arrival.end = decoded.error();
+  if (!decoder.is_over()) {
+    if (run.records.empty()) return false;
+    run.next_offset = run.records.back().offset + 1;
+  }
+  if (events_.high_watermark) events_.high_watermark(arrival.partition, arrival.high_watermark);
+  core_.Fetched(arrival.request, std::move(run), now);
+  return decoder.is_over();
 }
 
 void Consumer::SetTimer() {

@@ -3,6 +3,7 @@
 // partition. One strand; outlived by its host and its routing.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "client/core/consumer_core.h"
+#include "client/driver/batch_decoder.h"
 #include "client/driver/routing.h"
 #include "common/host/host.h"
 
@@ -39,6 +41,17 @@ class Consumer {
 
  private:
   class FollowLine;
+  // What has come on a stream, and is not yet handed over in full.
+  struct Arrival {
+    uint64_t request = 0;
+    PartitionIndex partition;
+    BatchDecoder decoder{Bytes()};
+    Offset high_watermark;
+    Offset next_offset;
+    // With either of these, there are no records.
+    std::optional<NodeId> nearest = std::nullopt;
+    std::optional<Refusal> end = std::nullopt;
+  };
 
   void Carry();
   void CarryOut(effect::LocateTopic& locate);
@@ -51,6 +64,11 @@ class Consumer {
   void Received(uint64_t request, PartitionIndex partition, const Bytes& message);
   void End(Answer<void> how);
   void Ended(uint64_t request, const Refusal& refusal);
+  void Drain();
+  // True when nothing is left of it.
+  bool HandOver(Arrival& arrival);
+  void DrainLater();
+  void SteerStreams();
   void SetTimer();
 
   host::Host host_;
@@ -60,6 +78,11 @@ class Consumer {
   ConsumerCore core_;
   Events events_;
   std::map<uint64_t, std::shared_ptr<FollowLine>> lines_;
+  std::deque<Arrival> arrivals_;
+  // The memory of the records that were handed over since the listener last had a turn to pause.
+  size_t handed_bytes_ = 0;
+  bool is_drain_posted_ = false;
+  bool are_streams_paused_ = false;
   bool paused_ = false;
   bool carrying_ = false;
   host::Strand::TimerId timer_ = 0;

@@ -12,7 +12,7 @@ namespace weir::client {
 // As it is where compressing makes it no smaller.
 Bytes EncodeBatch(const Batch& batch, codec::Compression compression = codec::Compression::kNone);
 
-// The records of whole batches, as slices of `bytes`, or of what was compressed there.
+// All records of whole batches at once. For what others have written, use a BatchDecoder.
 // CORRUPT_MESSAGE and the like where they are not what they say.
 Answer<std::vector<ReadRecord>> DecodeBatches(const Bytes& bytes);
 

@@ -4,13 +4,15 @@
 #include <glog/logging.h>
 
 #include <string>
+#include <utility>
+
+#include "common/records/limits.h"
 
 namespace weir::records {
 namespace {
 
 // The record's headers; nothing where the bytes do not hold what they say.
-std::optional<std::vector<Header>> ReadHeaders(codec::Reader& in) {
-  int32_t count = in.Varint();
+std::optional<std::vector<Header>> ReadHeaders(codec::Reader& in, int32_t count) {
   // A header takes two bytes at the least: a count that lies reserves no memory.
   if (in.failed() || count < 0 || static_cast<size_t>(count) > in.rest().size() / 2) {
     return std::nullopt;
@@ -41,12 +43,11 @@ RecordReader RecordReader::OfContents(BatchHeader header, std::string_view conte
   return RecordReader(header, contents, offsets, Uncompressed());
 }
 
-std::unexpected<Refusal> RecordReader::Invalid(std::string_view what) {
+std::unexpected<Refusal> RecordReader::Invalid(std::string_view what, ErrorCode code) {
   std::string number = std::to_string(read_);
   read_ = header_.count;
   rest_ = codec::Reader("");
-  return Refuse(ErrorCode::kInvalidRecord,
-                "record " + number + " of the batch " + std::string(what));
+  return Refuse(code, "record " + number + " of the batch " + std::string(what));
 }
 
 Answer<std::optional<Record>> RecordReader::Next() {
@@ -74,7 +75,13 @@ Answer<std::optional<Record>> RecordReader::Next() {
   int32_t offset_delta = in.Varint();
   const auto key = in.NullableRun();
   const auto value = in.NullableRun();
-  auto headers = ReadHeaders(in);
+  const int32_t header_count = in.Varint();
+  if (std::cmp_greater(header_count, kReadHeadersMax) &&
+      std::cmp_less_equal(header_count, in.rest().size() / 2)) {
+    return Invalid("has more than " + std::to_string(kReadHeadersMax) + " headers",
+                   ErrorCode::kMessageTooLarge);
+  }
+  auto headers = ReadHeaders(in, header_count);
   if (!headers || in.failed()) return Invalid("is shorter than its fields say");
   if (!in.rest().empty()) return Invalid("is longer than its fields say");
   if (offsets_ == Offsets::kAll && offset_delta != read_) {

@@ -29,15 +29,22 @@ class RecordReader {
                                  Offsets offsets = Offsets::kSome);
 
   // The next record; nothing after the last. INVALID_RECORD where the bytes are not what the header
-  // says, UNSUPPORTED_COMPRESSION_TYPE where they are compressed; after that nothing comes.
+  // says, UNSUPPORTED_COMPRESSION_TYPE where they are compressed, MESSAGE_TOO_LARGE for more than
+  // kReadHeadersMax headers; after that nothing comes.
   Answer<std::optional<Record>> Next();
+
+  // For contents that are decompressed piece by piece: `contents` takes the place of unread(), and
+  // begins with those bytes.
+  std::string_view unread() const { return rest_.rest(); }
+  void ContinueIn(std::string_view contents) { rest_ = codec::Reader(contents); }
 
  private:
   struct Uncompressed {};
   RecordReader(const BatchHeader& header, std::string_view contents, Offsets offsets, Uncompressed)
       : header_(header), rest_(contents), offsets_(offsets) {}
 
-  std::unexpected<Refusal> Invalid(std::string_view what);
+  std::unexpected<Refusal> Invalid(std::string_view what,
+                                   ErrorCode code = ErrorCode::kInvalidRecord);
 
   BatchHeader header_;
   codec::Reader rest_;

@@ -44,11 +44,14 @@ TailIds WithIdsOf(const Bytes& batches, TailIds tail) {
   records::BatchRun run(batches);
   while (const auto batch = run.Next().value_or(std::nullopt)) {
     if (batch->header.is_control()) continue;
-    const auto contents = records::Contents::Of(batch->header, batch->bytes);
+    const auto contents =
+        records::Contents::Of(batch->header, batch->bytes, records::kBatchBytesMax);
     tail.is_whole &= contents.has_value();
     if (!contents) continue;
     records::RecordReader reader = contents->Records();
-    while (const auto record = reader.Next().value_or(std::nullopt)) AddIdsOf(*record, tail);
+    auto record = reader.Next();
+    for (; record && *record; record = reader.Next()) AddIdsOf(**record, tail);
+    tail.is_whole &= record.has_value();
   }
   return tail;
 }
