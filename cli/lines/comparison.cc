@@ -7,6 +7,9 @@ namespace weir::cli {
 namespace {
 
 constexpr size_t kDifferencesShown = 10;
+// What the containers and the allocator add.
+constexpr size_t kKeyOverheadBytes = 192;
+constexpr size_t kValueOverheadBytes = 80;
 
 // Records without a key are filed under their value.
 std::string FiledUnder(std::optional<std::string_view> key, std::optional<std::string_view> value) {
@@ -33,7 +36,9 @@ void Comparison::Expect(InputRecord record) {
   ++expected_;
   std::string file = FiledUnder(record.key, record.value);
   auto [it, fresh] = values_.try_emplace(file);
-  if (fresh) order_.push_back(file);
+  if (fresh) order_.push_back(&it->first);
+  memory_bytes_ += (fresh ? kKeyOverheadBytes + file.size() : 0) + kValueOverheadBytes +
+                   (record.value ? record.value->size() : 0);
   it->second.values.push_back(std::move(record.value));
   it->second.seen.push_back(false);
 }
@@ -83,12 +88,12 @@ void Comparison::Found(std::optional<std::string_view> key, std::optional<std::s
 }
 
 void Comparison::Finish() {
-  for (const std::string& file : order_) {
-    const Values& of_key = values_.at(file);
+  for (const std::string* file : order_) {
+    const Values& of_key = values_.at(*file);
     for (size_t i = 0; i < of_key.seen.size(); ++i) {
       if (of_key.seen[i]) continue;
       ++lost_;
-      Note("missing: " + NameOfFile(file) + ", its value number " + std::to_string(i + 1));
+      Note("missing: " + NameOfFile(*file) + ", its value number " + std::to_string(i + 1));
     }
   }
 }

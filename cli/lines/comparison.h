@@ -26,6 +26,8 @@ class Comparison {
   void Finish();
 
   int64_t expected() const { return expected_; }
+  // About what the expected records take.
+  size_t memory_bytes() const { return memory_bytes_; }
   int64_t found() const { return found_; }
   int64_t keys() const { return static_cast<int64_t>(values_.size()); }
   int64_t lost() const { return lost_; }
@@ -49,7 +51,8 @@ class Comparison {
 
   std::unordered_map<std::string, Values> values_;
   // In the order of the input, so that what is missing is named in that order.
-  std::vector<std::string> order_;
+  std::vector<const std::string*> order_;
+  size_t memory_bytes_ = 0;
   int64_t expected_ = 0;
   int64_t found_ = 0;
   int64_t lost_ = 0;

@@ -10,6 +10,8 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/input/json_size.h"
+#include "common/records/limits.h"
 #include "common/security/sasl/base64.h"
 #include "common/text/json_string.h"
 #include "common/text/rfc3339.h"
@@ -25,6 +27,9 @@ using OptionalBytes = std::optional<std::string>;
 constexpr auto kRecordFields = std::to_array<std::string_view>(
     {"key", "key_base64", "value", "value_base64", "headers", "timestamp_ms", "partition", "topic",
      "offset", "decoded_key", "decoded_value"});
+
+// A header takes three values, so all headers that `weir consume` prints can be written again.
+constexpr input::JsonLimits kRecordJson{4'000'000, 1000, 4'000'000};
 
 bool IsPlainText(std::string_view bytes) {
   const auto is_control = [](unsigned char each) {
@@ -102,6 +107,9 @@ Result<void> ReadHeaders(const JsonValue& list, InputRecord& record) {
     if (!header) return std::unexpected(header.error().While("in a header"));
     const OptionalBytes& name = header->key;
     if (!name) return Malformed("a header needs a key");
+    if (record.headers.size() == records::kReadHeadersMax)
+      return Malformed("a record may have " + std::to_string(records::kReadHeadersMax) +
+                       " headers");
     record.headers.push_back({*name, header->value.transform([](std::string& bytes) {
                                 return Bytes::FromString(std::move(bytes));
                               })});
@@ -136,6 +144,9 @@ void AppendRecordJson(std::string& out, std::string_view topic, PartitionIndex p
 }
 
 Result<InputRecord> ParseRecordJson(std::string_view line) {
+  if (const auto size = input::CheckJsonSize(line, kRecordJson); !size) {
+    return Malformed("it " + size.error().message);
+  }
   JsonValue object = JsonValue::parse(line, nullptr, /*allow_exceptions=*/false);
   auto record = KeyAndValueOf(object, kRecordFields);
   if (!record) return record;

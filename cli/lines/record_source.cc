@@ -2,10 +2,12 @@
 #include "cli/lines/record_source.h"
 #include "cli/lines/record_json.h"
 
-#include <array>
+#include <bit>
 #include <cerrno>
 #include <cstring>
 #include <utility>
+
+#include "common/records/limits.h"
 
 namespace weir::cli {
 
@@ -14,17 +16,50 @@ Result<std::optional<InputRecord>> RecordSource::Next() {
 }
 
 bool RecordSource::ReadAll() {
-  std::array<char, 1 << 16> piece{};
   while (in_.good()) {
-    in_.read(piece.data(), piece.size());
-    text_.append(piece.data(), static_cast<size_t>(in_.gcount()));
+    in_.read(piece_.data(), std::ssize(piece_));
+    if (!Append({piece_.data(), static_cast<size_t>(in_.gcount())})) return false;
   }
   return !in_.bad();
 }
 
+size_t RecordSource::BytesMax() const {
+  // Base64 and escapes make a line of JSON longer than its record.
+  return (shape_.is_json ? 2 : 1) * records::kClientRecordBytesMax;
+}
+
+bool RecordSource::Append(std::string_view piece) {
+  const size_t size = text_.size() + piece.size();
+  is_too_long_ = size > BytesMax();
+  if (is_too_long_) return false;
+  // Growing copies the text. In powers of two, the copy and the original stay within the limit.
+  if (!text_.empty() && size > text_.capacity()) text_.reserve(std::bit_ceil(size));
+  text_.append(piece);
+  return true;
+}
+
+std::unexpected<Error> RecordSource::TooLong(const std::string& what) {
+  over_ = true;
+  return Fail(Error::Kind::kCorrupt, what + " is longer than " + std::to_string(BytesMax() >> 20) +
+                                         " MiB, the limit for one record, so nothing more is read");
+}
+
+bool RecordSource::ReadUpToLf() {
+  text_.clear();
+  while (true) {
+    in_.getline(piece_.data(), std::ssize(piece_));
+    // The count includes the \n, which is not stored.
+    const auto size = static_cast<size_t>(in_.gcount()) - (in_.good() ? 1 : 0);
+    if (in_.bad() || !Append({piece_.data(), size})) return false;
+    if (in_.good()) return true;
+    if (in_.eof()) return !text_.empty();
+    in_.clear();
+  }
+}
+
 bool RecordSource::ReadLine() {
   if (shape_.single_record) return lines_ == 0 && ReadAll();
-  if (shape_.binary || (lines_ > 0 && !cr_ends_lines_)) return !std::getline(in_, text_).fail();
+  if (shape_.binary || (lines_ > 0 && !cr_ends_lines_)) return ReadUpToLf();
   if (!ReadUpToCrOrLf()) return false;
   if (lines_ == 0 && is_after_cr_) {
     is_after_cr_ = false;
@@ -38,9 +73,10 @@ bool RecordSource::ReadLine() {
 bool RecordSource::ReadUpToCrOrLf() {
   text_.clear();
   if (std::exchange(is_after_cr_, false) && in_.peek() == '\n') in_.get();
-  for (char c = 0; in_.get(c); text_ += c) {
+  for (char c = 0; in_.get(c);) {
     is_after_cr_ = c == '\r';
     if (c == '\r' || c == '\n') return true;
+    if (!Append({&c, 1})) return false;
   }
   return !in_.bad() && !text_.empty();
 }
@@ -52,6 +88,8 @@ bool RecordSource::IsBlank() const {
 Result<bool> RecordSource::TakeLine() {
   errno = 0;
   if (!ReadLine()) {
+    if (is_too_long_)
+      return TooLong(shape_.single_record ? "the input" : "line " + std::to_string(lines_ + 1));
     over_ = true;
     if (!in_.bad()) return false;
     const std::string where = lines_ == 0 ? "" : " beyond line " + std::to_string(lines_);
@@ -129,6 +167,9 @@ Result<std::optional<InputRecord>> RecordSource::NextStanza() {
       first_line_ = lines_;
     } else {
       stanza += '\n';
+    }
+    if (stanza.size() + text_.size() > BytesMax()) {
+      return TooLong("the stanza that begins in line " + std::to_string(first_line_));
     }
     stanza += text_;
   }

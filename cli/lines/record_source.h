@@ -25,6 +25,15 @@ struct InputRecord {
   // The line has the stored bytes, which no schema or type must encode again.
   bool is_key_encoded = false;
   bool is_value_encoded = false;
+
+  // About what it takes in memory.
+  size_t memory_bytes() const {
+    size_t bytes = sizeof(InputRecord) + (key ? key->size() : 0) + (value ? value->size() : 0);
+    for (const client::Header& each : headers) {
+      bytes += sizeof(client::Header) + each.key.size() + (each.value ? each.value->size() : 0);
+    }
+    return bytes;
+  }
   bool operator==(const InputRecord&) const = default;
 };
 
@@ -52,7 +61,8 @@ class RecordSource {
 
   // The next record; nothing for a blank line between records, and at the end. Refused as
   // kInvalid: a line without the separator, a stanza without the field; what follows may be a
-  // record. Any other error: the input cannot be read, or no further.
+  // record. Any other error: the input cannot be read, or no further, as after a record that is
+  // too long and may never end.
   Result<std::optional<InputRecord>> Next();
 
   bool over() const { return over_; }
@@ -67,7 +77,12 @@ class RecordSource {
   Result<bool> TakeLine();
   bool ReadLine();
   bool ReadAll();
+  bool ReadUpToLf();
   bool ReadUpToCrOrLf();
+  size_t BytesMax() const;
+  // To text_. False if that would pass the limit.
+  bool Append(std::string_view piece);
+  std::unexpected<Error> TooLong(const std::string& what);
   bool IsBlank() const;
   Result<void> DropByteOrderMark();
   InputRecord Made(std::optional<std::string> key, std::string value) const;
@@ -75,6 +90,8 @@ class RecordSource {
   std::istream& in_;
   const InputShape shape_;
   std::string text_;
+  std::vector<char> piece_ = std::vector<char>(64 << 10);
+  bool is_too_long_ = false;
   int64_t lines_ = 0;
   int64_t first_line_ = 0;
   bool over_ = false;

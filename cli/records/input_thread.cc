@@ -28,7 +28,7 @@ void InputThread::Read() {
 }
 
 InputThread::Handful InputThread::Fill() {
-  constexpr size_t kBytes = 128 * 1024;
+  constexpr size_t kBytes = 256 * 1024;
   Handful handful;
   size_t bytes = 0;
   // No more than is there: a line that was typed is sent before the next one comes.
@@ -41,7 +41,7 @@ InputThread::Handful InputThread::Fill() {
     } else if (!record) {
       handful.error = record.error();
     } else if (*record) {
-      if ((*record)->value) bytes += (*record)->value->size();
+      bytes += (*record)->memory_bytes();
       handful.records.push_back(std::move(**record));
     }
     handful.last = source_.over();

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fstream>
 #include <iostream>
+#include <utility>
 
 #include "cli/lines/comparison.h"
 #include "cli/output/progress_bar.h"
 #include "cli/records/commands.h"
 #include "cli/records/input_options.h"
+#include "cli/words/quantity.h"
 #include "client/driver/consumer.h"
 
 namespace weir::cli {
@@ -16,6 +18,7 @@ struct VerifyOptions {
   std::string file;
   InputShape shape;
   std::string report;
+  std::string memory = "1GiB";
 };
 
 Json Verdict(const Comparison& comparison, double seconds) {
@@ -82,6 +85,8 @@ host::Task<int> Verify(Cluster& cluster, Common common, VerifyOptions options,
 }
 
 int RunVerify(const Common& common, const VerifyOptions& options) {
+  const auto memory = ParseBytes(options.memory);
+  if (!memory) return Complain("--memory: " + memory.error().message, kUsage);
   std::ifstream file;
   auto in = OpenInput(options.file, file);
   if (!in) return Complain(in.error().message, kUsage);
@@ -91,6 +96,10 @@ int RunVerify(const Common& common, const VerifyOptions& options) {
     auto record = source.Next();
     if (!record) return Complain(options.file + ": " + record.error().message);
     if (*record) comparison.Expect(std::move(**record));
+    if (std::cmp_greater(comparison.memory_bytes(), *memory)) {
+      return Complain(options.file + ": the records up to line " + std::to_string(source.line()) +
+                      " need more than " + options.memory + " of memory: allow more with --memory");
+    }
   }
   return RunOnCluster(
       common, [&](Cluster& cluster) { return Verify(cluster, common, options, comparison); });
@@ -106,6 +115,8 @@ void AddVerifyCommand(CLI::App& app, Invocation& invocation) {
   verify->add_option("FILE", options->file, "The input; -: stdin")->required();
   AddInputOptions(verify, options->shape);
   verify->add_option("--report", options->report, "Write the result to this file, as JSON");
+  verify->add_option("--memory", options->memory, "How much memory the input's records may take")
+      ->capture_default_str();
   verify->footer(
       "Reads the topic from its beginning to its end. Each key's values must appear exactly\n"
       "once, unchanged and in order. Otherwise it prints the first differences and exits with 1.\n"

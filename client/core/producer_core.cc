@@ -4,12 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/records/limits.h"
+
 namespace weir::client {
-namespace {
-
-constexpr size_t kRecordBytesMax = size_t{1} << 30;
-
-}  // namespace
 
 ProducerCore::ProducerCore(ProducerConfig config, uint64_t seed)
     : config_(config), chance_(seed | 1), locate_backoff_(seed + 1), identify_backoff_(seed + 2) {}
@@ -51,12 +48,12 @@ SendQueue* ProducerCore::Route(const std::string& name, Topic& topic, Unrouted e
     Refuse(name, index, std::move(entry.record), NoPartition(topic.route, index));
     return nullptr;
   }
-  // A batch's length is a number of 31 bits, whatever the topic takes.
-  if (const size_t size = entry.record.encoded_size(); size > kRecordBytesMax) {
+  // Compression could make it fit the topic, and a Consumer would then refuse it.
+  if (const size_t size = entry.record.encoded_size(); size > records::kClientRecordBytesMax) {
     Refuse(name, index, std::move(entry.record),
            {ErrorCode::kMessageTooLarge, "the record has " + std::to_string(size) +
                                              " bytes; none can have more than " +
-                                             std::to_string(kRecordBytesMax)});
+                                             std::to_string(records::kClientRecordBytesMax)});
     return nullptr;
   }
   SendQueue& queue = QueueOf(name, topic, index);
