@@ -14,12 +14,14 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from confluent_kafka import Producer
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from tests.cli.case import Case
 from tests.cli.decoding_cases import Decoding  # noqa: F401
 from tests.cli.dev_cases import DevClusters  # noqa: F401
 from tests.cli.dry_run_cases import DryRuns  # noqa: F401
+from tests.cli.limit_cases import Limits  # noqa: F401
 from tests.cli.manifest_cases import Manifests, SecureManifests  # noqa: F401
 from tests.cli.person import CTRL_C, Person
 from tests.cli.queue_cases import Queues  # noqa: F401
@@ -379,6 +381,17 @@ class WithCluster(Case):
         self.refused("weir txn abort t", 1, "none is open")
         self.refused("weir txn abort --partition marked/0", 1, "no transaction hangs in marked/0")
         self.refused("weir txn abort --partition marked/1", 1, "there is no partition marked/1")
+
+        producer = Producer(
+            {"bootstrap.servers": self.processes[1]["kafka"], "transactional.id": "open"}
+        )
+        producer.init_transactions(60)
+        producer.begin_transaction()
+        producer.produce("marked", "c")
+        producer.flush(60)
+        said = self.sh("weir consume marked --read-committed 2>&1")
+        self.assertIn("an open transaction holds back the records of marked/0 from offset 4", said)
+        producer.abort_transaction(60)
 
 
 if __name__ == "__main__":
