@@ -34,7 +34,7 @@ Json WithUnits(const Json& object) {
     } else if (key.ends_with("_ms")) {
       const std::chrono::milliseconds time(value.is_null() ? 0 : value.get<int64_t>());
       shown[stem + "_time"] = time.count() == 0 ? Json() : Json(FormatDuration(time));
-    } else if (!value.is_structured()) {
+    } else if (!value.is_structured() || HasCaveats(value)) {
       shown[key] = value;
     }
   }
@@ -87,6 +87,32 @@ Json UsageJson(const admin::v1::BucketUsage& usage) {
       {"cache_misses", usage.cache_misses()}};
 }
 
+Json DamagedRangesJson(const TopicTiering::Partition& partition) {
+  Json ranges = Json::array();
+  for (const TopicTiering::OffsetRange& range : partition.damaged_ranges()) {
+    ranges.push_back({{"start", range.start_offset()}, {"end", range.end_offset()}});
+  }
+  return ranges;
+}
+
+void PrintDamagedRanges(const Common& common, const TopicTiering& tiering) {
+  Listing listing({"partition", "start", "end"});
+  for (const TopicTiering::Partition& partition : tiering.partitions()) {
+    for (const TopicTiering::OffsetRange& range : partition.damaged_ranges()) {
+      listing.Add({partition.partition(), range.start_offset(), range.end_offset()});
+    }
+  }
+  if (listing.size() == 0) return;
+  std::cout << '\n';
+  PrintHeading("DAMAGED OFFSETS");
+  Print(common, listing);
+  std::cout << "\nConsumers may wait at these offsets. weir cluster health says what to do.\n";
+}
+
+Json DamagedCount(const Bucket& bucket) {
+  return FigureOf(bucket, "damaged_object_count", bucket.damaged_object_count());
+}
+
 Json PartitionTieringJson(const TopicTiering::Partition& partition) {
   return {{"partition", partition.partition()},
           {"remote_start", KnownFigure(partition.remote_start_offset())},
@@ -98,6 +124,7 @@ Json PartitionTieringJson(const TopicTiering::Partition& partition) {
           {"upload_lag_bytes", KnownFigure(partition.upload_lag_bytes())},
           {"upload_lag_ms", KnownFigure(partition.upload_lag_ms())},
           {"download_lag", partition.download_lag_offsets()},
+          {"damaged_ranges", DamagedRangesJson(partition)},
           {"error", TextOrNull(partition.error())}};
 }
 
@@ -178,6 +205,7 @@ void PrintTopicTiering(const Common& common, const TopicTiering& tiering) {
     for (Json& partition : object["partitions"]) partition.erase("download_lag");
   }
   PrintTableSection(common, "TIERED PARTITIONS", object["partitions"]);
+  PrintDamagedRanges(common, tiering);
   WarnOfUnavailable(tiering.unavailable_nodes());
 }
 
@@ -192,7 +220,7 @@ void PrintBucket(const Common& common, const Bucket& bucket) {
       {"backup_error", TextOrNull(maintenance.backup_error())},
       {"last_sweep", TimeOrNull(maintenance.swept_at_ms())},
       {"sweep_error", TextOrNull(maintenance.sweep_error())},
-      {"damaged_object_count", bucket.damaged_object_count()},
+      {"damaged_object_count", DamagedCount(bucket)},
       {"nodes", NodeStatesJson(bucket)},
       {"unavailable_nodes", ListOf(bucket.unavailable_nodes())},
       {"scrub", ScrubJson(maintenance.scrub())},
@@ -210,7 +238,7 @@ void PrintBucket(const Common& common, const Bucket& bucket) {
 void PrintScrub(const Common& common, const Bucket& bucket) {
   Json object = {{"node", bucket.maintenance().node_id()}};
   object.update(ScrubJson(bucket.maintenance().scrub()));
-  object["damaged_object_count"] = bucket.damaged_object_count();
+  object["damaged_object_count"] = DamagedCount(bucket);
   object["damaged_objects"] = DamagedObjectsJson(bucket);
   if (common.for_programs()) return PrintObject(common, object);
   PrintObject(common, WithUnits(object));

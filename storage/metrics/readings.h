@@ -30,6 +30,7 @@ struct ReplicaReading {
   bool is_damaged = false;
   // About how many of `bytes` are also in the bucket.
   uint64_t uploaded_bytes = 0;
+  bool has_damaged_objects = false;
 };
 
 struct FolderReading {

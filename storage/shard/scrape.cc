@@ -51,7 +51,8 @@ void ReadReplica(const partition::Partition& partition,
                                        : Offset(),
        .high_watermark = partition.high_watermark(),
        .is_damaged = !log.damages().empty(),
-       .uploaded_bytes = UploadedBytesOf(partition)});
+       .uploaded_bytes = UploadedBytesOf(partition),
+       .has_damaged_objects = partition.state().damaged_start < partition.state().damaged_end});
   if (const auto* groups = coordinators.FindGroups(partition.id()); groups && groups->is_active()) {
     out->groups.push_back(groups->committed());
   }
@@ -183,6 +184,7 @@ node::v1::GetLoadResponse LoadIn(const std::vector<ShardReading>& shards, Instan
       partition::PutId(replica.id, load);
       load->set_size_bytes(static_cast<int64_t>(replica.bytes));
       load->set_uploaded_bytes(static_cast<int64_t>(replica.uploaded_bytes));
+      load->set_is_damaged(replica.is_damaged || replica.has_damaged_objects);
       load->set_in_bytes_per_second(std::llround(rates[replica.id].first));
       load->set_out_bytes_per_second(std::llround(rates[replica.id].second));
     }

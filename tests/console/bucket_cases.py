@@ -86,7 +86,7 @@ class WithBucket(ConsoleCase):
         self.open("topics/ledger?tab=settings&q=retention.ms")
         browser.click("Edit", row="retention.ms")
         browser.fill("Value", "1h")
-        browser.see_loss("it has 50 records, and loses 20 records now")
+        browser.see_loss("it has 50 records, and loses up to 20 records now")
         confirm("Save")
         await_offsets("remote_start_offset", "20")
 
@@ -152,3 +152,57 @@ class WithBucket(ConsoleCase):
         self.cluster.sh(browser.command() + " --dry-run")
         browser.submit("Start scrub")
         browser.row("Damaged objects", {"Topic": "archive", "Status": "Missing"})
+
+
+class WithLostObject(ConsoleCase):
+    """On a cluster of its own, which stays damaged."""
+
+    def setUp(self) -> None:
+        self.store = self.enterContext(Store())
+        self.cluster = self.enterContext(DevCluster(options=self.store.dev_options()))
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.browser = shared_browser()
+
+    def see_damaged_topic(self) -> None:
+        self.open("topics/lost?tab=tiering")
+        self.browser.see("1 damaged", "Offsets 0–99 of partition 0", "consumers may wait")
+        partition = self.browser.row("Tiered partitions", {"Partition": "0"})
+        self.assertIn("Damaged", partition["Problem"])
+        self.browser.see_no("Healthy")
+        self.browser.click("Topics")
+        row = self.browser.row("Topics", {"Name": "lost"})
+        self.assertIn("1 damaged", row["Status"])
+        self.assertNotIn("Healthy", row["Status"])
+
+    def test_the_damage_shows_also_after_a_restart_without_the_bucket(self) -> None:
+        browser, cluster = self.browser, self.cluster
+        cluster.sh(
+            "weir config set --yes weir.remote.loss.window.ms=1000"
+            " && weir topic create lost -p 1 -c local.retention.ms=1 && seq 100 | weir produce lost"
+        )
+        cluster.sh(
+            "for _ in $(seq 120); do weir topic describe lost --format json"
+            " | grep -q '\"local_start\": *100' && exit; sleep 0.5; done; exit 1"
+        )
+        self.open("bucket")
+        browser.see_stat("Damaged objects", "0")
+        for key in [key for key in self.store.objects() if "/data/" in key]:
+            self.store.delete(key)
+        cluster.sh("weir bucket scrub --wait; [ $? = 3 ]")
+        self.see_damaged_topic()
+        self.assertIn("DAMAGED OFFSETS", cluster.sh("weir topic describe lost"))
+
+        self.store.set_faults(is_down=True)
+        browser.open("about:blank")
+        cluster.sh("weir dev kill node-1 node-2 node-3 && weir dev restart --killed")
+        self.open("bucket")
+        browser.see_stat("Damaged objects", "Unknown")
+        self.assertIsNone(cluster.weir("bucket", "status")["damaged_object_count"])
+        self.see_damaged_topic()
+
+        self.store.set_faults()
+        self.open("bucket")
+        browser.row("Damaged objects", {"Topic": "lost", "Status": "Missing"})
+        browser.see_no("Unknown")

@@ -4,6 +4,7 @@ import type { Bucket } from "weir-api";
 
 import { useQuery } from "../../api/query";
 import { NONE, bytes, count, plural, timestamp } from "../../text/format";
+import { Caveats, Figure } from "../../ui/Figure";
 import { Badge, Card, Details, Page, Stat, Stats } from "../../ui/layout";
 import type { Tone } from "../../ui/layout";
 import { href } from "../../ui/location";
@@ -97,8 +98,13 @@ function Contents({ bucket }: { bucket: Bucket }): JSX.Element {
       <Stats>
         <Stat label="In bucket" value={bytes(bucket.remote_bytes)} />
         <Stat label="Tiered partitions" value={count(bucket.partition_count)} />
-        <Stat label="Damaged objects" value={count(damaged)} tone={damaged ? "bad" : "neutral"} />
+        <Stat
+          label="Damaged objects"
+          value={<Figure of={bucket} field="damaged_object_count" />}
+          tone={damaged ? "bad" : bucket.caveats.length > 0 ? "warning" : "neutral"}
+        />
       </Stats>
+      <Caveats of={[bucket]} />
       {bucket.damaged_objects.length > 0 && (
         <Card title="Damaged objects" flush>
           <Table

@@ -3,8 +3,9 @@
 import type { TopicTiering as Tiering } from "weir-api";
 
 import { useQuery } from "../../api/query";
-import { NONE, bytes, count, duration } from "../../text/format";
+import { NONE, bytes, count, duration, plural } from "../../text/format";
 import { Badge, Card } from "../../ui/layout";
+import { href } from "../../ui/location";
 import { Loaded, Notice } from "../../ui/states";
 import { PAGE_SIZE, SkipPager, Table, useSkip } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
@@ -28,6 +29,17 @@ function figure(title: string, cell: (partition: Partition) => string): Column<P
   return { title, isNumeric: true, cell };
 }
 
+function Problem({ partition }: { partition: Partition }): JSX.Element {
+  const isDamaged = partition.damaged_ranges.length > 0;
+  if (!isDamaged && !partition.error) return <>{NONE}</>;
+  return (
+    <span className="row">
+      {isDamaged && <Badge tone="bad">Damaged</Badge>}
+      {partition.error && <Badge tone="warning">Cannot upload</Badge>}
+    </span>
+  );
+}
+
 const COLUMNS: Column<Partition>[] = [
   { title: "Partition", cell: ({ partition }) => partition },
   figure("Offsets in bucket", (each) => offsets(each.remote_start_offset, each.remote_end_offset)),
@@ -36,10 +48,7 @@ const COLUMNS: Column<Partition>[] = [
   figure("On disk", ({ local_bytes }) => bytes(local_bytes)),
   figure("Upload lag", ({ upload_lag_bytes }) => bytes(upload_lag_bytes)),
   figure("Waiting for", ({ upload_lag_ms: ms }) => (ms === "0" ? NONE : duration(ms))),
-  {
-    title: "Problem",
-    cell: ({ error }) => (error ? <Badge tone="warning">Cannot upload</Badge> : NONE),
-  },
+  { title: "Problem", cell: (partition) => <Problem partition={partition} /> },
 ];
 
 // Partitions mostly fail for the same reason, and an error is too long for a column.
@@ -53,6 +62,21 @@ function FirstError({ partitions }: { partitions: Partition[] }): JSX.Element | 
   );
 }
 
+function Damage({ partitions }: { partitions: Partition[] }): JSX.Element | null {
+  const damaged = partitions.filter(({ damaged_ranges }) => damaged_ranges.length > 0);
+  if (damaged.length === 0) return null;
+  const [{ partition, damaged_ranges }] = damaged;
+  const ranges = damaged_ranges.map((each) => offsets(each.start_offset, each.end_offset));
+  return (
+    <Notice tone="bad">
+      Offsets {ranges.join(", ")} of partition {partition} have damaged objects in the bucket
+      {damaged.length > 1 && `, as do ${plural(damaged.length - 1, "more partition")}`}. Consumers
+      wait there unless a replica has the records. <a href={href(["bucket"])}>Tiered storage</a>{" "}
+      lists the objects.
+    </Notice>
+  );
+}
+
 export function TopicTiering({ topic }: { topic: string }): JSX.Element {
   const query = useQuery("Tiering/GetTopicTiering", { name: `topics/${topic}` });
   const skip = useSkip();
@@ -62,6 +86,7 @@ export function TopicTiering({ topic }: { topic: string }): JSX.Element {
         <div className="stack">
           {NOTES[state] && <Notice tone="neutral">{NOTES[state]}</Notice>}
           <UnavailableNodes nodes={unavailable_nodes} />
+          <Damage partitions={partitions} />
           <FirstError partitions={partitions} />
           <Card flush>
             <Table

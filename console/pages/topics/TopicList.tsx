@@ -18,15 +18,17 @@ import { Rate, Size, hasStaleState } from "./topicFigures";
 export function TopicBadges({ topic }: { topic: TopicStatistics }): JSX.Element {
   const offline = topic.offline_partition_count;
   const underReplicated = topic.under_replicated_partition_count;
+  const damaged = topic.damaged_partition_count;
   const isStale = hasStaleState(topic);
   return (
     <>
       {offline > 0 && <Badge tone="bad">{count(offline)} offline</Badge>}
+      {damaged > 0 && <Badge tone="bad">{count(damaged)} damaged</Badge>}
       {underReplicated > 0 && (
         <Badge tone="warning">{count(underReplicated)} under-replicated</Badge>
       )}
       {isStale && <Badge tone="warning">State unknown</Badge>}
-      {offline + underReplicated === 0 && !isStale && <Badge tone="good">Healthy</Badge>}
+      {offline + damaged + underReplicated === 0 && !isStale && <Badge tone="good">Healthy</Badge>}
       {topic.internal && <Badge>Internal</Badge>}
       {topic.tiered && <Badge>Tiered</Badge>}
       {topic.mirror && <Badge>Mirrored</Badge>}

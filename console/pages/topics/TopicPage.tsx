@@ -35,6 +35,15 @@ function MirrorNotice({ mirror, topic }: { mirror: string; topic: string }): JSX
   );
 }
 
+function DamageNotice(): JSX.Element {
+  return (
+    <Notice tone="bad">
+      Some records are missing or corrupt, and consumers may wait at them. The{" "}
+      <a href={href(["overview"])}>health findings</a> say which, and what to do.
+    </Notice>
+  );
+}
+
 function KeyFigures({ topic, figures }: TopicProps): JSX.Element {
   const records = useLoad(topic.name, (signal) => countRecords(idOf(topic.name), signal));
   return (
@@ -120,6 +129,7 @@ function TopicPage({ name }: { name: string }): JSX.Element {
           topic && (
             <>
               {figures?.mirror && <MirrorNotice mirror={figures.mirror} topic={name} />}
+              {Boolean(figures?.damaged_partition_count) && <DamageNotice />}
               <KeyFigures topic={topic} figures={figures} />
               {figures && <Caveats of={[figures]} />}
               <TopicTabs key={topic.topic_id} topic={topic} figures={figures} />

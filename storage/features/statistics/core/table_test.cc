@@ -137,6 +137,15 @@ TEST_F(TopicTable, MarksTheFiguresThatLackANode) {
   EXPECT_THAT(List("").totals().caveats(), IsEmpty());
 }
 
+TEST_F(TopicTable, CountsADamagedPartitionOnceWhateverItsReplicas) {
+  Report("Orders", 0, 9);
+  Report("Orders", 0, 9);
+  for (auto& report : reports_) report.mutable_replicas(0)->set_is_damaged(true);
+  Report("Orders", 1, 9);
+  EXPECT_EQ(List("topic: 'Orders'").topics(0).damaged_partition_count(), 1);
+  EXPECT_EQ(List("topic: 'audit'").topics(0).damaged_partition_count(), 0);
+}
+
 TEST_F(TopicTable, GivesTheSizeInTheBucketBesideThatOnDisk) {
   Report("audit", 0, 9);
   image_.remote_logs.Set({TopicCalled("reorders").id, PartitionIndex(0)},

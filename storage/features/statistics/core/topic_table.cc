@@ -92,6 +92,7 @@ void PutTopic(const TopicRow& row, admin::v1::TopicStatistics* out) {
   out->set_replication_factor(row.replication_factor);
   out->set_under_replicated_partition_count(row.under_replicated_count);
   out->set_offline_partition_count(row.offline_count);
+  out->set_damaged_partition_count(row.load.damaged_count);
   out->set_size_bytes(row.load.size_bytes);
   out->set_replicated_size_bytes(row.load.replicated_size_bytes);
   out->set_remote_size_bytes(row.remote_size_bytes);
@@ -140,6 +141,7 @@ Load& Load::operator+=(const Load& other) {
   replicated_size_bytes += other.replicated_size_bytes;
   in_bytes_per_second += other.in_bytes_per_second;
   out_bytes_per_second += other.out_bytes_per_second;
+  damaged_count += other.damaged_count;
   return *this;
 }
 
@@ -166,9 +168,10 @@ PartitionLoads::PartitionLoads(const std::vector<node::v1::GetLoadResponse>& rep
     for (const node::v1::ReplicaLoad& replica : report.replicas()) {
       const auto topic = TopicId::FromBytes(replica.topic_id());
       if (!topic) continue;
-      replicas.push_back({{*topic, PartitionIndex(replica.partition())},
-                          {replica.size_bytes(), replica.size_bytes(),
-                           replica.in_bytes_per_second(), replica.out_bytes_per_second()}});
+      replicas.push_back(
+          {{*topic, PartitionIndex(replica.partition())},
+           {replica.size_bytes(), replica.size_bytes(), replica.in_bytes_per_second(),
+            replica.out_bytes_per_second(), replica.is_damaged() ? 1 : 0}});
     }
     for (const node::v1::RackLoad& load : report.rack_loads()) {
       const admin::v1::CrossRackTraffic& rates = load.traffic();
@@ -186,6 +189,7 @@ PartitionLoads::PartitionLoads(const std::vector<node::v1::GetLoadResponse>& rep
     const int64_t largest = std::max(load.size_bytes, replica.load.size_bytes);
     load += replica.load;
     load.size_bytes = largest;
+    load.damaged_count = std::min(load.damaged_count, 1);
   }
 }
 

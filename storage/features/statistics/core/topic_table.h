@@ -21,6 +21,7 @@ struct Load {
   int64_t replicated_size_bytes = 0;
   int64_t in_bytes_per_second = 0;
   int64_t out_bytes_per_second = 0;
+  int32_t damaged_count = 0;
 
   Load& operator+=(const Load& other);
 };

@@ -7,9 +7,12 @@
 #include <numeric>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
+#include "common/api/caveats.h"
 #include "common/metadata/topic_config.h"
+#include "storage/features/tiering/core/root.h"
 #include "storage/features/tiering/status/shard_monitor.h"
 
 namespace weir::tier {
@@ -21,6 +24,7 @@ using admin::v1::TopicTiering;
 
 // Keeps the response for a topic of 10,000 partitions small.
 constexpr int kPartitionErrorsMax = 100;
+constexpr std::string_view kDamagedCount = "damaged_object_count";
 
 BucketUsage UsageOf(const TopicUsage& requests) {
   BucketUsage usage;
@@ -129,6 +133,45 @@ void AddNodeState(const Bucket::NodeState& state, Bucket& sum) {
   if (known.error().empty()) known.set_error(state.error());
 }
 
+// The metadata keeps these across restarts, whereas a node forgets the objects that it has found.
+OffsetRanges MarkedDamage(const metadata::RemoteLog& log) {
+  return Overlapping(DecodeRoot(log.root).value_or(Root()).damaged, {log.start, log.end});
+}
+
+bool ListsAllMarkedDamage(const metadata::Image& image, const Bucket& bucket) {
+  std::map<PartitionId, OffsetRanges> listed;
+  for (const Bucket::DamagedObject& object : bucket.damaged_objects()) {
+    const TopicId* topic = image.topic_ids.Find(object.topic());
+    if (topic == nullptr) continue;
+    AddRange(listed[{*topic, PartitionIndex(object.partition())}],
+             {Offset(object.start_offset()), Offset(object.end_offset())});
+  }
+  for (const auto& [id, remote] : image.remote_logs) {
+    for (const OffsetRange& range : MarkedDamage(remote)) {
+      const OffsetRange kept{std::max(range.start, remote.start), std::min(range.end, remote.end)};
+      if (!Covers(listed[id], kept)) return false;
+    }
+  }
+  return true;
+}
+
+void QualifyDamagedCount(const metadata::Image& image, Bucket& bucket) {
+  if (!ListsAllMarkedDamage(image, bucket)) {
+    api::AddCaveat(bucket, kDamagedCount, api::kPartial,
+                   "Offsets are marked as damaged whose objects no node lists now. weir topic "
+                   "describe shows them.");
+  }
+  if (!bucket.unavailable_nodes().empty()) {
+    api::AddCaveat(bucket, kDamagedCount, api::kPartial,
+                   "The nodes that did not respond may know of damaged objects.");
+  }
+  // "At least 0" would read as good news.
+  if (bucket.damaged_object_count() > 0) return;
+  for (admin::v1::Caveat& caveat : *bucket.mutable_caveats()) {
+    if (caveat.field() == kDamagedCount) caveat.set_kind(std::string(api::kUnknown));
+  }
+}
+
 }  // namespace
 
 TopicTiering::State TieringStateOf(const metadata::Image& image, const TopicId& topic) {
@@ -196,6 +239,11 @@ TopicTiering DescribeTopic(const metadata::Image& image, const TopicId& topic,
     partition.set_remote_start_offset(is_active ? remote->start.value() : -1);
     partition.set_remote_end_offset(is_active ? remote->end.value() : -1);
     partition.set_remote_bytes(is_active ? remote->bytes : 0);
+    for (const OffsetRange& range : is_active ? MarkedDamage(*remote) : OffsetRanges()) {
+      TopicTiering::OffsetRange& damaged = *partition.add_damaged_ranges();
+      damaged.set_start_offset(range.start.value());
+      damaged.set_end_offset(range.end.value());
+    }
     AddToTotals(partition, out);
   });
   return out;
@@ -209,6 +257,11 @@ Bucket DescribeShardBucket(const Reading& shard, NodeId node, const metadata::Im
   state.set_claim(ClaimOf(shard.status));
   state.set_error(PrintableMessage(FirstFailure(shard)));
   *part.mutable_usage() = ShardUsage(shard, std::nullopt);
+  if (CannotCheckBucket(shard)) {
+    api::AddCaveat(part, kDamagedCount, api::kPartial,
+                   "Node " + std::to_string(node.value()) +
+                       " cannot check the bucket now, so it does not know what is damaged.");
+  }
   for (const auto& [key, object] : shard.status.damaged) {
     const metadata::Topic* topic = image.topics.Find(object.partition.topic);
     if (topic == nullptr) continue;
@@ -237,6 +290,7 @@ void AddBucketPart(const Bucket& part, Bucket& sum) {
     *sum.mutable_maintenance() = part.maintenance();
   }
   sum.mutable_damaged_objects()->MergeFrom(part.damaged_objects());
+  api::InheritCaveats(sum, part, kDamagedCount);
 }
 
 Bucket DescribeBucket(const metadata::Image& image, Bucket sum) {
@@ -250,6 +304,7 @@ Bucket DescribeBucket(const metadata::Image& image, Bucket sum) {
   sum.clear_damaged_objects();
   for (auto& [key, object] : by_key) *sum.add_damaged_objects() = std::move(object);
   sum.set_damaged_object_count(sum.damaged_objects_size());
+  QualifyDamagedCount(image, sum);
   return sum;
 }
 

@@ -21,6 +21,12 @@ struct Reading {
   std::optional<Duration> backup_age;
 };
 
+// Then the shard does not know which objects are damaged. It forgets them when it restarts.
+inline bool CannotCheckBucket(const Reading& shard) {
+  return shard.read_failure ||
+         (shard.status.claim && shard.status.claim->state != ClaimState::kOwned);
+}
+
 inline Duration UploadLag(const UploadStatus& upload, Instant now) {
   return now - upload.pending_since.value_or(now);
 }

@@ -106,12 +106,14 @@ void PutUploads(Sheet& sheet, const std::vector<Reading>& shards, const metadata
 void PutTiering(Sheet& sheet, const std::vector<Reading>& shards, const metadata::Image& image,
                 Detail detail) {
   bool is_owned = false;
+  bool is_unchecked = false;
   std::set<std::string> damaged;
   for (const Reading& shard : shards) {
     const Status& status = shard.status;
 
     is_owned = is_owned || (status.claim && status.claim->state == ClaimState::kOwned);
     for (const auto& [key, object] : status.damaged) damaged.insert(key);
+    is_unchecked = is_unchecked || CannotCheckBucket(shard);
     PutTierTraffic(sheet, shard, image);
     if (!shard.backup_age) continue;
     sheet.Gauge("weir_remote_backup_age_seconds",
@@ -122,8 +124,14 @@ void PutTiering(Sheet& sheet, const std::vector<Reading>& shards, const metadata
   PutUploads(sheet, shards, image, detail);
   sheet.Gauge("weir_remote_bucket_owned", "1 if it has verified that its cluster owns the prefix.",
               is_owned);
-  sheet.Gauge("weir_remote_damaged_objects",
-              "Objects that its scrub or its reads have found missing or corrupt.", damaged.size());
+  if (is_unchecked) {
+    sheet.Caveat("weir_remote_damaged_objects", damaged.empty() ? "unknown" : "partial");
+  }
+  if (!is_unchecked || !damaged.empty()) {
+    sheet.Gauge("weir_remote_damaged_objects",
+                "Objects that its scrub or its reads have found missing or corrupt.",
+                damaged.size());
+  }
   sheet.Gauge("weir_remote_loss_window_seconds", "The setting weir.remote.loss.window.ms.",
               metadata::LossWindowOf(image));
 }
