@@ -73,6 +73,16 @@ bool IsUploaded(const metadata::Image& image, const TopicId& topic) {
   return metadata::ParseBool(stopped.value) != true;
 }
 
+// Nothing if the topic has never had a remote log.
+std::optional<bool> HasActiveRemoteLog(const metadata::Image& image, const TopicId& topic) {
+  std::optional<bool> is_active;
+  auto at = image.remote_logs.LowerBound({topic, PartitionIndex(0)});
+  for (; at != image.remote_logs.end() && at->first.topic == topic; ++at) {
+    is_active = is_active.value_or(false) || at->second.is_active;
+  }
+  return is_active;
+}
+
 std::string ListOf(const std::vector<std::string>& names) {
   constexpr size_t kNamedMax = 20;
   std::string list = names.front();
@@ -111,13 +121,33 @@ class TieringExamination {
     if (image_.bucket.is_restoring || !metadata::RequireBuckets(image_, "")) return;
     std::vector<std::string> untiered;
     std::vector<std::string> stopped;
+    std::vector<std::string> turning_off;
+    std::vector<std::string> turned_off;
     for (const auto& [name, id] : image_.topic_ids) {
       if (metadata::IsInternalTopic(name) || IsUploaded(image_, id)) continue;
-      (metadata::IsTiered(image_, id) ? stopped : untiered).push_back(name);
+      if (metadata::IsTiered(image_, id)) {
+        stopped.push_back(name);
+      } else if (const auto is_active = HasActiveRemoteLog(image_, id)) {
+        (*is_active ? turning_off : turned_off).push_back(name);
+      } else {
+        untiered.push_back(name);
+      }
     }
-    AddNotBackedUp(untiered, "the records", "bring them back empty", "remote.storage.enable=true");
-    AddNotBackedUp(stopped, "the new records", "end where their uploads were stopped",
-                   "remote.log.copy.disable=false");
+    const char* enable = "remote.storage.enable=true";
+    const char* lacks_new =
+        "no backup has the new records of these topics, so a restore would end where their uploads "
+        "were stopped";
+    AddNotBackedUp(
+        untiered,
+        "no backup has the records of these topics, so a restore would bring them back empty",
+        enable);
+    AddNotBackedUp(stopped, lacks_new, "remote.log.copy.disable=false");
+    AddNotBackedUp(turning_off, lacks_new, enable);
+    AddNotBackedUp(turned_off,
+                   "tiering was turned off for these topics. Backups from before that keep their "
+                   "uploaded records until they expire, and a restore from a later one would bring "
+                   "them back empty",
+                   enable);
   }
 
   // Uploads and backups fail whenever the bucket cannot be used, so that cause hides them.
@@ -193,13 +223,13 @@ class TieringExamination {
     return name + " and " + std::to_string(partitions.count() - 1) + " more";
   }
 
-  void AddNotBackedUp(const std::vector<std::string>& topics, const std::string& records,
-                      const char* consequence, const char* setting) {
+  void AddNotBackedUp(const std::vector<std::string>& topics, const std::string& consequence,
+                      const char* setting) {
     if (topics.empty()) return;
     Add(Finding::SEVERITY_WARNING, "topics_not_backed_up",
         topics.size() == 1 ? "topics/" + topics.front() : "",
-        "no backup has " + records + " of these topics, so a restore would " + consequence + ": " +
-            ListOf(topics) + ". To upload them, run weir topic configure TOPIC " + setting);
+        consequence + ": " + ListOf(topics) + ". To upload them, run weir topic configure TOPIC " +
+            setting);
   }
 
   void AddClaimProblem(NodeId node, const TieringReport& report) {
