@@ -19,7 +19,6 @@
 #include "common/host/posix/bucket/bucket.h"
 #include "common/host/posix/outbound/posix_outbound.h"
 #include "common/host/posix/service.h"
-#include "common/host/sleep.h"
 #include "common/identity/data_folders.h"
 #include "common/identity/process_id.h"
 #include "common/telemetry/build_version.h"
@@ -31,7 +30,6 @@
 #include "storage/console/flags.h"
 #include "storage/descriptor_plan.h"
 #include "storage/features/feature_flags.h"
-#include "storage/kafka/connection/probe.h"
 #include "storage/kafka_listener.h"
 #include "storage/memory_plan.h"
 #include "storage/storage_node.h"
@@ -433,35 +431,6 @@ weir::access::ProcessDescription Describe(weir::storage::StorageNodeConfig& conf
   return node;
 }
 
-// Where names are new, others may know them sooner than this machine.
-constexpr weir::Duration kPatience = std::chrono::seconds(15);
-constexpr weir::Duration kAnswersWithin = std::chrono::seconds(5);
-constexpr weir::Duration kLookAgain = std::chrono::seconds(1);
-
-// Says whether Kafka's clients find the node where they are told that it is: where they do not,
-// nothing else of what they meet with says why.
-weir::host::Task<void> TellWhetherFound(weir::host::Host host,
-                                        const weir::storage::StorageNode& node,
-                                        weir::storage::KafkaListener told, bool uses_tls) {
-  // Before, it cannot be told from others.
-  while (node.image().cluster_id.is_nil()) co_await weir::host::Sleep(host, kLookAgain);
-  const weir::kafka::Sought self{node.image().cluster_id, node.id(), uses_tls};
-  const weir::Instant until = host.clock.Now() + kPatience;
-  while (true) {
-    auto found = co_await weir::kafka::Probe(host, told.endpoint, self, kAnswersWithin);
-    if (found) co_return;
-    if (host.clock.Now() >= until) {
-      LOG(WARNING) << "Kafka's clients that come by the listener " << told.name
-                   << " are told to find this node at " << told.endpoint
-                   << ", and it does not find itself there: " << found.error()
-                   << ". They connect, and then fail. If that address is not right, change "
-                   << "--advertise_kafka; weir cluster listeners tries it from elsewhere";
-      co_return;
-    }
-    co_await weir::host::Sleep(host, kLookAgain);
-  }
-}
-
 weir::Result<std::optional<weir::cloud::BucketConfig>> BucketFromFlags() {
   return weir::cloud::ReadBucketFlags({.bucket = FLAGS_bucket,
                                        .endpoint = FLAGS_bucket_endpoint,
@@ -563,8 +532,6 @@ int Run(const weir::flags::Loaded& loaded) {
       told.endpoint = ToldToClients(told, config->advertised.kafka);
       LOG(INFO) << "Kafka's clients that come by the listener " << told.name
                 << " are told to find this node at " << told.endpoint;
-      const bool uses_tls = UsesTls(settings->security.ProtocolOf(told.name));
-      weir::host::Spawn(TellWhetherFound(process.host(), node, told, uses_tls));
     }
   });
   process.TellWhetherReady([&] { return node.TakesPart(); });

@@ -16,8 +16,10 @@
 #include "storage/console/listener.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
+#include "storage/kafka/connection/probe.h"
 #include "storage/shard/feature_list.h"
 #include "storage/shard/health_reporter.h"
+#include "storage/shard/read_shard.h"
 #include "storage/shard/scrape.h"
 
 namespace weir::storage {
@@ -67,6 +69,18 @@ std::vector<Shard*> Each(const std::vector<std::unique_ptr<Shard>>& shards) {
   std::vector<Shard*> all;
   for (const auto& shard : shards) all.push_back(shard.get());
   return all;
+}
+
+host::Task<bool> TakeArrivals(host::Strand* here, std::vector<Shard*> shards,
+                              std::string listener) {
+  const auto take = [listener](Shard& shard) {
+    return shard.clients()->broker().reached_listeners.erase(listener) > 0;
+  };
+  bool has_arrivals = false;
+  for (Shard* shard : shards) {
+    if (co_await ReadShard(here, &shard->strand(), shard, take)) has_arrivals = true;
+  }
+  co_return has_arrivals;
 }
 
 }  // namespace
@@ -366,6 +380,7 @@ host::Methods StorageNode::MethodsFor(const Shard& shard) {
 
 void StorageNode::BeginSession(const Listening& bound) {
   pulses_.Start();
+  kafka_listeners_ = bound.kafka;
   const Listening& told = config_.advertised;
   std::vector<metadata::v1::Listener> listeners = {
       ListenerOf("client", told.client.empty() ? bound.client : told.client),
@@ -377,6 +392,24 @@ void StorageNode::BeginSession(const Listening& bound) {
     if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
   }
   session_->Start(std::move(listeners));
+}
+
+// Until the node knows its cluster, a probe cannot tell it from another one.
+void StorageNode::MonitorAddresses() {
+  constexpr Duration kProbeTimeout = std::chrono::seconds(5);
+  for (const KafkaListener& bound : std::exchange(kafka_listeners_, {})) {
+    const host::Endpoint advertised = ToldToClients(bound, config_.advertised.kafka);
+    if (advertised == bound.endpoint) continue;
+    const kafka::Sought self{image().cluster_id, config_.id,
+                             UsesTls(config_.security.settings.ProtocolOf(bound.name))};
+    AddressMonitor::Hooks hooks{
+        .probe = std::bind_front(kafka::Probe, host_, advertised, self, kProbeTimeout),
+        .take_arrivals = std::bind_front(TakeArrivals, &host_.strand, Each(shards_), bound.name),
+        .report = std::bind_front(&HealthReporter::SetUnreached,
+                                  &shards_.front()->health_reporter(), bound.name)};
+    address_monitors_.push_back(
+        std::make_unique<AddressMonitor>(host_, bound, advertised, std::move(hooks)));
+  }
 }
 
 void StorageNode::OnRegistered(NodeEpoch epoch) {
@@ -398,6 +431,7 @@ void StorageNode::OnOutdated(const DirectoryId& id) {
 
 void StorageNode::OnImage(const metadata::Image& before, const metadata::Image& after) {
   if (disks_.folders().cluster.is_nil()) JoinCluster(after.cluster_id);
+  MonitorAddresses();
   // A restore moves the next producer id beyond those of the old cluster.
   if (before.bucket.is_restoring || before.bucket.restore_count != after.bucket.restore_count) {
     producer_ids_.Granted(ProducerId(0), ProducerId(0));

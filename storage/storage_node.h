@@ -17,6 +17,7 @@
 #include "common/identity/data_folders.h"
 #include "common/identity/folder_marks.h"
 #include "common/telemetry/sheet.h"
+#include "storage/address_monitor.h"
 #include "storage/broker/controller_calls.h"
 #include "storage/broker/producer_ids.h"
 #include "storage/console/config.h"
@@ -130,6 +131,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void MakeWitness();
   void TellLogEnds(const std::vector<PartitionId>& ids);
   void BeginSession(const Listening& listening);
+  void MonitorAddresses();
   void CloseLogs();
   // What is to be done on a shard's strand: at once, where that is this one.
   template <class What>
@@ -192,6 +194,8 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   std::optional<DescriptorPlanner> descriptor_planner_;
   DescriptorPlan descriptor_plan_;
   std::unique_ptr<kafka::Door> door_;
+  std::vector<KafkaListener> kafka_listeners_;
+  std::vector<std::unique_ptr<AddressMonitor>> address_monitors_;
   std::unique_ptr<console::Listener> console_;
   std::unique_ptr<session::Session> session_;
   std::optional<Marking> marking_;

@@ -116,6 +116,10 @@ class Partition : private log::LogEvents {
 
   // Of the leader: who else is in sync and holds `offset`, and how far its log goes.
   std::map<NodeId, Offset> InSyncWith(Offset offset) const;
+  // As in replica::Replica.
+  std::set<NodeId> AwaitedReplicas() const {
+    return leads() ? replica_.rules->AwaitedReplicas() : std::set<NodeId>();
+  }
 
   LeaderOffsets& offsets() { return offsets_; }
 

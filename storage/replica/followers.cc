@@ -145,6 +145,16 @@ Offset Followers::HeldBy(const ReplicaState& state, const std::set<NodeId>& isr,
   return least;
 }
 
+std::set<NodeId> Followers::AwaitedAmong(const ReplicaState& state,
+                                         const std::set<NodeId>& isr) const {
+  std::set<NodeId> awaited;
+  for (const auto& [node, progress] : followers_) {
+    if (isr.contains(node) && Counted(state, progress) <= state.high_watermark)
+      awaited.insert(node);
+  }
+  return awaited;
+}
+
 std::optional<Instant> Followers::SuccessorUntil(const ReplicaState& state, NodeId node,
                                                  const Progress& progress) const {
   // One that has left has newer metadata than this replica, and may be leading already.

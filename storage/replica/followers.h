@@ -50,6 +50,8 @@ class Followers {
   // Up to where all of `isr` have the log, its own up to `own`, and so does who is about to join:
   // if it were not waited for, it could never reach the high watermark.
   Offset HeldBy(const ReplicaState& state, const std::set<NodeId>& isr, Offset own) const;
+  // The members of `isr` for which the high watermark waits before it can rise.
+  std::set<NodeId> AwaitedAmong(const ReplicaState& state, const std::set<NodeId>& isr) const;
   Received ReceivedBy(const ReplicaState& state) const;
   // The leader has acknowledged the records below `end` with acks=1.
   void Promised(Offset end) { promised_ = std::max(promised_, end); }

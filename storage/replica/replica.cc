@@ -248,6 +248,13 @@ std::map<NodeId, Offset> Replica::InSyncWith(Offset offset) const {
   return leading()->followers().InSyncWith(state_.assignment.isr, offset);
 }
 
+std::set<NodeId> Replica::AwaitedReplicas() const {
+  if (!leads()) return {};
+  std::set<NodeId> awaited = leading()->followers().AwaitedAmong(state_, MaximalIsr());
+  if (counted() <= high_watermark()) awaited.insert(state_.self);
+  return awaited;
+}
+
 Received Replica::ReceivedByFollowers(Instant now) {
   CHECK(leads());
   state_.now = now;

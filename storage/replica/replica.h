@@ -98,6 +98,8 @@ class Replica {
   bool MayShow() const;
   // As leader: who else is in sync and holds `offset`, and how far its log goes.
   std::map<NodeId, Offset> InSyncWith(Offset offset) const;
+  // As leader: the in-sync replicas, itself included, that lack the record at the high watermark.
+  std::set<NodeId> AwaitedReplicas() const;
   // It must be the leader.
   Received ReceivedByFollowers(Instant now);
   // As in Followers.

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/shard/health_reporter.h"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <ranges>
 #include <utility>
+#include <vector>
 
 #include "common/edge/methods.h"
 #include "storage/partition/proto_ids.h"
@@ -65,6 +67,40 @@ void AddSuspectedLosses(const HealthReporter::Sources& sources, Instant now, Hea
   }
 }
 
+std::optional<StallDetector::Position> BusyLeaderPosition(const HealthReporter::Sources& sources,
+                                                          const PartitionId& id) {
+  const partition::Partition* replica = sources.partitions.Find(id);
+  if (replica == nullptr) return std::nullopt;
+  const bool serves = replica->leads() && replica->is_open();
+  if (serves && replica->high_watermark() >= replica->log()->end()) return std::nullopt;
+  const metadata::Partition* record = sources.catalog.image().partitions.Find(id);
+  if (record == nullptr || record->leader != sources.node) return std::nullopt;
+  if (serves) return StallDetector::Position{record->leader_epoch, replica->high_watermark()};
+  return StallDetector::Position{record->leader_epoch, std::nullopt};
+}
+
+// The next replicas after `last`, which then names the last of them, or nothing at the end.
+std::vector<PartitionId> SampleReplicas(const broker::Partitions& partitions,
+                                        std::optional<PartitionId>& last) {
+  const auto& replicas = partitions.kept().here();
+  std::vector<PartitionId> sample;
+  auto next = last ? replicas.upper_bound(*last) : replicas.begin();
+  for (; next != replicas.end() && sample.size() < StallDetector::kWatchedMax; ++next) {
+    sample.push_back(next->first);
+  }
+  last = next == replicas.end() ? std::nullopt : std::optional(sample.back());
+  return sample;
+}
+
+// A slow handover or a suspected loss says more precisely why a leader does not serve.
+bool ExplainsStall(const HealthReport& report, const PartitionId& id) {
+  const auto is_same = [&](const auto& entry) { return partition::IdOf(entry) == id; };
+  return std::ranges::any_of(report.slow_handovers(), is_same) ||
+         std::ranges::any_of(report.suspected_losses(), [&](const auto& loss) {
+           return is_same(loss) && !loss.is_given_up();
+         });
+}
+
 void AddOutdatedClients(kafka::OutdatedClients& clients, Instant now, HealthReport& report) {
   for (const auto& request : clients.Current(now)) {
     const kafka::Api& api = *kafka::ApiWithKey(request.api_key);
@@ -90,6 +126,30 @@ HealthReporter::HealthReporter(host::Host host, Sources sources, AskControllers 
 void HealthReporter::SessionRenewed() {
   repeat_at_ = host_.clock.Now();
   timer_.Set(repeat_at_);
+}
+
+void HealthReporter::SetUnreached(const std::string& listener,
+                                  std::optional<UnreachedListener> unreached) {
+  unreached_listeners_.erase(listener);
+  if (unreached) unreached_listeners_.emplace(listener, *std::move(unreached));
+}
+
+void HealthReporter::AddStalledPartitions(HealthReport& report) {
+  const auto stalled = stalls_.Review(
+      SampleReplicas(sources_.partitions, last_sampled_),
+      [this](const PartitionId& id) { return BusyLeaderPosition(sources_, id); },
+      host_.clock.Now());
+  for (const auto& [id, position] : stalled) {
+    if (std::cmp_equal(report.stalled_partitions_size(), kPartitionsMax)) break;
+    if (ExplainsStall(report, id)) continue;
+    HealthReport::StalledPartition* out = report.add_stalled_partitions();
+    partition::PutId(id, out);
+    out->set_leader_epoch(position.epoch.value());
+    out->set_is_serving(position.high_watermark.has_value());
+    for (const NodeId node : sources_.partitions.Find(id)->AwaitedReplicas()) {
+      out->add_awaited_nodes(node.value());
+    }
+  }
 }
 
 void HealthReporter::TickLater() { timer_.Set(host_.clock.Now() + kTickInterval); }
@@ -122,6 +182,7 @@ HealthReport HealthReporter::Collect() {
   }
   AddDamagedReplicas(sources_.healer, report);
   AddSuspectedLosses(sources_, host_.clock.Now(), report);
+  AddStalledPartitions(report);
   for (const auto& directory : sources_.directories.all()) {
     AddFailedCompactions(directory->cleaner().failures(), report);
   }
@@ -138,6 +199,9 @@ HealthReport HealthReporter::Collect() {
   }
   if (sources_.clients) AddOutdatedClients(sources_.clients->outdated(), host_.clock.Now(), report);
   if (descriptor_shortage_) *report.mutable_descriptor_shortage() = *descriptor_shortage_;
+  for (const auto& [name, unreached] : unreached_listeners_) {
+    *report.add_unreached_listeners() = unreached;
+  }
   return report;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +21,7 @@
 #include "storage/partition/healer.h"
 #include "storage/shard/feature_list.h"
 #include "storage/shard/shard_directories.h"
+#include "storage/shard/stall_detector.h"
 
 namespace weir::storage {
 
@@ -49,8 +51,12 @@ class HealthReporter {
   void SetDescriptorShortage(std::optional<DescriptorShortage> shortage) {
     descriptor_shortage_ = std::move(shortage);
   }
+  using UnreachedListener = node::v1::HealthReport::UnreachedListener;
+  // Nothing withdraws the report about that listener.
+  void SetUnreached(const std::string& listener, std::optional<UnreachedListener> unreached);
 
  private:
+  void AddStalledPartitions(node::v1::HealthReport& report);
   void Tick();
   void TickLater();
   // The entries, without who reports them.
@@ -60,6 +66,10 @@ class HealthReporter {
   const Sources sources_;
   const AskControllers ask_;
   std::optional<DescriptorShortage> descriptor_shortage_;
+  std::map<std::string, UnreachedListener> unreached_listeners_;
+  StallDetector stalls_;
+  // The replica after which the next look for new stalls begins.
+  std::optional<PartitionId> last_sampled_;
   // The entries of the last report, serialized.
   std::string sent_;
   Instant repeat_at_;

@@ -16,8 +16,10 @@
 #include "storage/kafka/connection/sasl_session.h"
 #include "storage/kafka/connection/stranger.h"
 #include "storage/kafka/requests/serve.h"
+#include "storage/kafka/schema/fetch.h"
 #include "storage/kafka/schema/offset_commit.h"
 #include "storage/kafka/schema/produce.h"
+#include "storage/kafka/schema/share_fetch.h"
 
 namespace weir::kafka {
 namespace {
@@ -51,6 +53,12 @@ int16_t KeyOf(const codec::FrameReader::Preface& preface) {
 bool CanBePipelined(int16_t api_key) {
   return api_key == ProduceRequest::kMessage.api_key ||
          api_key == OffsetCommitRequest::kMessage.api_key;
+}
+
+// A client sends these to a leader's advertised address, whereas others may go to any address.
+bool IsForLeader(int16_t api_key) {
+  return api_key == ProduceRequest::kMessage.api_key || api_key == FetchRequest::kMessage.api_key ||
+         api_key == ShareFetchRequest::kMessage.api_key;
 }
 
 }  // namespace
@@ -270,6 +278,10 @@ void Connection::OnFrame(Bytes frame) {
   }
   caller_.client_id = NameOfClient(request->client_id.value_or(""));
   clients_->Count(request->api->name);
+  if (!has_addressed_leader_ && IsForLeader(api_key_in_line_)) {
+    has_addressed_leader_ = true;
+    clients_->broker().reached_listeners.insert(caller_.listener);
+  }
   const Instant arrived = host().clock.Now() - std::exchange(waited_for_room_, {});
   Incoming incoming{std::move(*request), shared_from_this(), std::move(done), std::move(room),
                     arrived};

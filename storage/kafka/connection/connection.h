@@ -121,6 +121,7 @@ class Connection final : public host::SocketEvents,
   // The API of the requests in line.
   int16_t api_key_in_line_ = 0;
   bool has_spoken_ = false;
+  bool has_addressed_leader_ = false;
   bool is_deaf_ = false;
   bool is_over_ = false;
 

@@ -84,6 +84,8 @@ struct Broker {
   size_t shard_count = 1;
   // Begins to move this node's replica to one of its directories, or cancels its move.
   std::function<void(PartitionId, DirectoryId, Callback<void(Answer<void>)>)> move_replica = {};
+  // The listeners at whose advertised address a client has arrived since this was last cleared.
+  std::set<std::string> reached_listeners = {};
 };
 
 // Asks the controllers through `send(request, reply)`. Where the answer tells of which metadata it

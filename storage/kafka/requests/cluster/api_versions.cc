@@ -16,10 +16,9 @@ constexpr int kReadsLevelZero = 4;
 // anew.
 bool IsMeantForOther(const Broker& broker, const ApiVersionsRequest& request) {
   if (!request.cluster_id) return false;
+  if (request.node_id >= 0 && request.node_id != broker.self.value()) return true;
   const ClusterId& here = broker.catalog->image().cluster_id;
-  if (here.is_nil()) return false;
-  return *request.cluster_id != here.ToString() ||
-         (request.node_id >= 0 && request.node_id != broker.self.value());
+  return !here.is_nil() && *request.cluster_id != here.ToString();
 }
 
 void RememberSoftware(const ApiVersionsRequest& request, Peer& peer) {
@@ -37,6 +36,10 @@ void ApiVersionsApi::Serve(Broker& broker, std::shared_ptr<Call<ApiVersionsApi>>
   if (IsMeantForOther(broker, call->request())) {
     response.error_code = static_cast<int16_t>(ErrorCode::kRebootstrapRequired);
     return call->Answer(response);
+  }
+  // A client names the node only at an address that it has from the metadata.
+  if (call->request().cluster_id && call->request().node_id >= 0) {
+    broker.reached_listeners.insert(call->caller().listener);
   }
   const metadata::Image& image = broker.catalog->image();
   response.finalized_features_epoch = image.index.value();
