@@ -51,8 +51,10 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
   upkeep_ = std::make_unique<service::Upkeep>(host_);
   stepper_ = std::make_unique<service::Stepper>(host_);
   internal_replication_ = std::make_unique<service::InternalReplication>(host_);
+  disks_ = std::make_unique<service::ControllerDisks>(host_, config_.id,
+                                                      [this] { return log_.lacks_space(); });
   health_ = std::make_unique<service::Health>(host_, sessions_.get(), upkeep_.get(),
-                                              service::AllFeatures());
+                                              service::AllFeatures(), disks_.get());
   observers_.list = {sessions_.get(), upkeep_.get(), stepper_.get(), internal_replication_.get(),
                      health_.get()};
   observers_.image_changed = [this](const metadata::Image& image) {

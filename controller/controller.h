@@ -89,6 +89,7 @@ class Controller {
   size_t session_count() const { return sessions_->size(); }
   // What GetHealth would answer; nothing where this controller is not the active one.
   void FindHealth(Callback<void(service::Findings)> found) const;
+  service::ControllerDisks& disks() const { return *disks_; }
 
  private:
   // The quorum exists only once there is a cluster, and the machine before it.
@@ -160,6 +161,7 @@ class Controller {
   std::unique_ptr<service::Upkeep> upkeep_;
   std::unique_ptr<service::Stepper> stepper_;
   std::unique_ptr<service::InternalReplication> internal_replication_;
+  std::unique_ptr<service::ControllerDisks> disks_;
   std::unique_ptr<service::Health> health_;
   std::unique_ptr<service::Admin> admin_;
   quorum::PeerService peers_;

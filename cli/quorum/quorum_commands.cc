@@ -7,6 +7,7 @@
 #include "cli/cluster/seeds_option.h"
 #include "cli/quorum/commands.h"
 #include "cli/quorum/folder_program.h"
+#include "cli/words/quantity.h"
 #include "common/host/sleep.h"
 
 namespace weir::cli {
@@ -22,23 +23,36 @@ std::string RoleOf(const admin::DescribeQuorumResponse& quorum,
   return voter.learner() ? "learner" : "follower";
 }
 
+// People get a unit, and programs get bytes. An older controller sends neither figure nor caveat.
+Json DiskFigure(const Common& common, const admin::DescribeQuorumResponse::Voter& voter,
+                const char* field, int64_t bytes) {
+  if (!voter.has_disk_total_bytes()) return FigureOf(voter, field, Json());
+  return common.for_programs() ? Json(bytes) : Json(FormatBytes(bytes));
+}
+
 host::Task<int> QuorumStatus(Cluster& cluster, Common common) {
   auto answer = co_await Ask<admin::DescribeQuorumResponse>(cluster, "Cluster/DescribeQuorum",
                                                             admin::DescribeQuorumRequest());
   if (!answer) co_return Complain(answer.error());
-  Listing voters({"controller", "role", "endpoint", "match_index", "lag", "silent_ms"});
+  Listing voters({"controller", "role", "endpoint", "match_index", "lag", "silent_ms",
+                  common.for_programs() ? "disk_free_bytes" : "disk_free",
+                  common.for_programs() ? "disk_total_bytes" : "disk_size"});
   for (const auto& voter : answer->voters()) {
     bool leads = voter.controller_id() == answer->leader();
     int64_t match = leads && voter.match_index() == 0 ? answer->last_index() : voter.match_index();
     voters.Add({voter.controller_id(), RoleOf(*answer, voter), voter.endpoint(), match,
-                answer->last_index() - match, voter.silent_ms()});
+                answer->last_index() - match, voter.silent_ms(),
+                DiskFigure(common, voter, "disk_free_bytes", voter.disk_free_bytes()),
+                DiskFigure(common, voter, "disk_total_bytes", voter.disk_total_bytes())});
   }
   Json status = {{"leader", answer->leader()},
                  {"term", answer->term()},
                  {"commit_index", answer->commit_index()},
                  {"last_index", answer->last_index()},
                  {"snapshot_index", answer->snapshot_index()},
-                 {"log_begin_index", answer->log_begin_index()}};
+                 {"log_begin_index", answer->log_begin_index()},
+                 {"uncommitted_age_ms",
+                  answer->has_uncommitted_age_ms() ? Json(answer->uncommitted_age_ms()) : Json()}};
   if (common.for_programs()) {
     status["voters"] = voters.ToJson();
     PrintObject(common, status);

@@ -27,6 +27,19 @@ void PutQuorum(Sheet& sheet, const Quorum& quorum) {
   sheet.Gauge("weir_quorum_last_index", "The last entry of its log.", quorum.last.value());
   sheet.Gauge("weir_quorum_snapshot_index", "The last entry in this controller's latest snapshot.",
               quorum.snapshot.value());
+  sheet.Gauge("weir_quorum_uncommitted_age_seconds",
+              "On the leader, how long the oldest uncommitted entry has waited; 0 without one.",
+              quorum.uncommitted_age);
+}
+
+void PutControllerDisk(Sheet& sheet, const service::ControllerDisks::Disk& disk) {
+  sheet.Gauge("weir_controller_disk_full", "1 while its metadata log waits for free space.",
+              disk.is_full());
+  if (disk.total_bytes() == 0) return sheet.Caveat("weir_controller_disk_free_bytes", "unknown");
+  sheet.Gauge("weir_controller_disk_free_bytes", "Free space on its data directory's file system.",
+              disk.free_bytes());
+  sheet.Gauge("weir_controller_disk_size_bytes", "The size of that file system.",
+              disk.total_bytes());
 }
 
 void PutMembers(Sheet& sheet, const Quorum& quorum) {
@@ -56,12 +69,17 @@ void PutFindings(Sheet& sheet, const service::Findings& findings) {
 
 void PutStuckPartitions(Sheet& sheet, const service::Findings& findings) {
   std::set<std::string> partitions;
+  std::set<std::string> stalled_leaders;
   for (const auto& finding : findings) {
     const std::string& reason = finding.reason();
     if (reason == "hanging_transaction" || reason == "last_stable_offset_stuck") {
       partitions.insert(finding.subject());
     }
+    if (reason == "partitions_stalled") stalled_leaders.insert(finding.subject());
   }
+  sheet.Gauge("weir_cluster_stalled_leaders",
+              "Nodes that lead a partition which has made no progress for five seconds.",
+              stalled_leaders.size());
   sheet.Gauge(
       "weir_cluster_stuck_lso_partitions",
       "Partitions whose last stable offset is stuck, which blocks read_committed consumers.",
@@ -166,13 +184,15 @@ void PutOperations(Sheet& sheet, const Image& image) {
 }  // namespace
 
 host::Task<telemetry::Reading> Scrape(const Controller& controller) {
+  const auto disk = co_await host::Await<service::ControllerDisks::Disk>(
+      [&](auto done) { controller.disks().ReadOwn(std::move(done)); });
   const bool was_active = controller.machine().is_active();
   service::Findings findings;
   if (was_active) {
     findings = co_await host::Await<service::Findings>(
         [&](auto done) { controller.FindHealth(std::move(done)); });
   }
-  co_return [findings = std::move(findings),
+  co_return [findings = std::move(findings), disk,
              is_active = was_active && controller.machine().is_active(), image = controller.image(),
              quorum = controller.quorum() ? controller.quorum()->Describe() : Quorum(),
              sessions = controller.session_count()](Sheet& sheet, Detail detail) {
@@ -184,6 +204,7 @@ host::Task<telemetry::Reading> Scrape(const Controller& controller) {
     sheet.Gauge("weir_quorum_voters", "Controllers that vote, running or not.",
                 std::ranges::count(image.voters, false, &metadata::Voter::is_learner));
     PutQuorum(sheet, quorum);
+    PutControllerDisk(sheet, disk);
     if (!is_active) return;
     PutMembers(sheet, quorum);
     PutFindings(sheet, findings);

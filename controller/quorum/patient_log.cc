@@ -15,7 +15,8 @@ PatientLog::~PatientLog() { strand_.Cancel(timer_); }
 
 void PatientLog::Load(Callback<void(Result<Remembered>)> done) {
   log_.Load(lifetime_.Bind([this, done = std::move(done)](Result<Remembered> loaded) mutable {
-    if (loaded || loaded.error().kind != Error::Kind::kFull) return done(std::move(loaded));
+    is_load_waiting_ = !loaded && loaded.error().kind == Error::Kind::kFull;
+    if (!is_load_waiting_) return done(std::move(loaded));
     LOG(WARNING) << "no room to open the quorum's log; it is tried again: " << loaded.error();
     timer_ = strand_.RunAt(clock_.Now() + pause_,
                            lifetime_.Bind([this, done = std::move(done)]() mutable {

@@ -33,6 +33,8 @@ class PatientLog final : public QuorumLog {
   void ReadSnapshot(Callback<void(Result<std::optional<StoredSnapshot>>)> done) override;
 
   bool is_waiting() const { return is_waiting_; }
+  // A write waits for free space, or loading does.
+  bool lacks_space() const { return is_waiting_ || is_load_waiting_; }
 
  private:
   struct Shortening {
@@ -61,6 +63,7 @@ class PatientLog final : public QuorumLog {
   std::deque<Write> writes_;
   size_t submitted_ = 0;
   bool is_waiting_ = false;
+  bool is_load_waiting_ = false;
   std::optional<Error> failure_;
   host::Strand::TimerId timer_ = 0;
   Lifetime lifetime_;

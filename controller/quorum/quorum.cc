@@ -77,7 +77,7 @@ std::optional<int64_t> Quorum::Append(int64_t epoch, Bytes entry) {
   const bool brings_voters = BringsVoters(entry.view());
   auto index = brings_voters ? ProposeVoters(entry) : Gather(entry);
   if (!index) return std::nullopt;
-  uncommitted_.Add(*index, entry.size());
+  uncommitted_.Add(*index, entry.size(), Now());
   if (brings_voters)
     CarryOut({.entries = {LogEntry{*index, voter_.raft->term(), std::move(entry)}}});
   return index->value();
@@ -129,7 +129,9 @@ Quorum::Description Quorum::Describe() const {
                           .snapshot = voter_.raft->snapshot().index,
                           .begin = voter_.raft->begin().index,
                           .is_changing = !voter_.raft->is_membership_committed(),
-                          .voters = {}};
+                          .voters = {},
+                          .uncommitted_age = uncommitted_.Age(Now()),
+                          .commit_stall = uncommitted_.Stall(Now())};
   const auto* progress = voter_.raft->progress();
   for (const Voter& member : members_.All()) {
     const raft::VoterId& id = member.id;
@@ -320,7 +322,7 @@ void Quorum::CarryOut(Payloads payloads) {
   if (effects.commit_to) {
     // What is being fetched may have come with the log.
     if (fetch_ && fetch_->last().index <= *effects.commit_to) fetch_.reset();
-    uncommitted_.CommittedTo(*effects.commit_to);
+    uncommitted_.CommittedTo(*effects.commit_to, Now());
     delivery_.TellCommitted(*effects.commit_to);
   }
   for (const raft::ReadReady& ready : effects.reads) reads_.Ready(ready);

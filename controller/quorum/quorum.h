@@ -61,6 +61,9 @@ class Quorum final : public machine::MachineLog, private PeerEvents, private Inc
     bool is_changing = false;
     // Where this process does not lead, matches and silences are not known, and zero.
     std::vector<VoterDescription> voters;
+    // As in Uncommitted; zero where this process does not lead.
+    Duration uncommitted_age{};
+    Duration commit_stall{};
   };
 
   // `failed` is told once if the log cannot be written or read any more: the process should stop,

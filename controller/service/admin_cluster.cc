@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/api/caveats.h"
 #include "controller/decide/leaderless.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/quorum_changes.h"
@@ -57,7 +58,31 @@ void GetHealth(const Image& image, const quorum::Quorum& quorum, Health* health,
                });
 }
 
-admin::v1::DescribeQuorumResponse ToProto(const quorum::Quorum::Description& described) {
+void PutControllerDisk(const ControllerDisks::ById& disks,
+                       admin::v1::DescribeQuorumResponse::Voter& voter) {
+  const auto found = disks.find(ControllerId(voter.controller_id()));
+  const std::string name = "controller " + std::to_string(voter.controller_id());
+  const auto mark_unknown = [&](const char* field) {
+    api::AddCaveat(voter, field, api::kUnknown,
+                   found == disks.end()
+                       ? "The disk of " + name + " is unknown: it does not respond, or is older."
+                       : "The file system of " + name + " does not report its free space.");
+  };
+  if (found == disks.end()) {
+    mark_unknown("disk_full");
+  } else {
+    voter.set_disk_full(found->second.is_full());
+  }
+  if (found == disks.end() || found->second.total_bytes() <= 0) {
+    mark_unknown("disk_total_bytes");
+    return mark_unknown("disk_free_bytes");
+  }
+  voter.set_disk_total_bytes(found->second.total_bytes());
+  voter.set_disk_free_bytes(found->second.free_bytes());
+}
+
+admin::v1::DescribeQuorumResponse ToProto(const quorum::Quorum::Description& described,
+                                          const ControllerDisks::ById& disks) {
   admin::v1::DescribeQuorumResponse response;
   response.set_leader(described.leader ? described.leader->id.value() : kNoController.value());
   response.set_term(described.term.value());
@@ -65,6 +90,7 @@ admin::v1::DescribeQuorumResponse ToProto(const quorum::Quorum::Description& des
   response.set_last_index(described.last.value());
   response.set_snapshot_index(described.snapshot.value());
   response.set_log_begin_index(described.begin.value());
+  response.set_uncommitted_age_ms(described.uncommitted_age / std::chrono::milliseconds(1));
   for (const auto& known : described.voters) {
     auto* voter = response.add_voters();
     voter->set_learner(known.voter.is_learner);
@@ -74,8 +100,22 @@ admin::v1::DescribeQuorumResponse ToProto(const quorum::Quorum::Description& des
     voter->set_match_index(known.match.value());
     voter->set_silent_ms(
         std::chrono::duration_cast<std::chrono::milliseconds>(known.silence).count());
+    PutControllerDisk(disks, *voter);
   }
   return response;
+}
+
+void DescribeQuorum(quorum::Quorum::Description described, ControllerDisks& disks,
+                    edge::Respond<admin::v1::DescribeQuorumResponse> respond) {
+  // A silent controller would make the caller wait.
+  auto asked = described.voters;
+  std::erase_if(asked, [](const auto& each) { return !each.answers(); });
+  host::Spawn<ControllerDisks::ById>(
+      disks.Read(std::move(asked)),
+      [described = std::move(described),
+       respond = std::move(respond)](const ControllerDisks::ById& read) mutable {
+        respond(host::CallStatus::Ok(), ToProto(described, read));
+      });
 }
 
 void TransferLeadership(const ActiveController& active, quorum::Quorum& quorum,
@@ -149,9 +189,10 @@ host::Methods ClusterMethods(const AdminCalls* calls, std::function<quorum::Quor
             GetHealth(calls->image(), *quorum(), health, std::move(respond));
           });
   methods[admin::v1::Cluster::kDescribeQuorum] =
-      calls->Read([quorum](const Image&, const admin::v1::DescribeQuorumRequest&) {
-        return Answer<admin::v1::DescribeQuorumResponse>(ToProto(quorum()->Describe()));
-      });
+      calls->Ask<admin::v1::DescribeQuorumRequest, admin::v1::DescribeQuorumResponse>(
+          [quorum, health](const auto&, auto respond) {
+            DescribeQuorum(quorum()->Describe(), health->controller_disks(), std::move(respond));
+          });
   methods[admin::v1::Cluster::kAddController] = calls->Change<admin::v1::AddControllerResponse>(
       [calls, quorum](const admin::v1::AddControllerRequest& request, AdminCalls::Commanded then) {
         AddController(*calls, *quorum(), request, std::move(then));

@@ -7,12 +7,15 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/base/planted_bug.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/leaderless.h"
 #include "controller/decide/levels.h"
+#include "controller/service/address_findings.h"
 #include "controller/service/half_failure_findings.h"
 #include "controller/service/report_findings.h"
 #include "controller/service/security_findings.h"
+#include "controller/service/stall_findings.h"
 
 namespace weir::service {
 namespace {
@@ -24,6 +27,9 @@ constexpr Finding::Severity kWarning = Finding::SEVERITY_WARNING;
 
 // With less than this many times what is kept, a disk is soon full.
 constexpr int64_t kLowShare = 2;
+// Compacting the metadata log takes free space, too.
+constexpr int64_t kControllerFreeBytesMin = int64_t{512} << 20;
+constexpr int64_t kControllerFreeShareMin = 5;
 constexpr size_t kWordsMost = 200;
 constexpr size_t kFindingsMost = 1000;
 
@@ -69,24 +75,54 @@ void FindAwayController(const HealthFacts& facts, const quorum::Quorum::VoterDes
   const std::string silent = seconds == 0
                                  ? " does not respond"
                                  : " has not responded for " + std::to_string(seconds) + " s";
-  std::string words = name + silent +
-                      ". Start its process. If it is permanently lost, run weir quorum remove " +
-                      id + " and add another controller";
+  // Silence does not tell a dead process from one that is frozen or cut off.
+  std::string words =
+      facts.controller_disks.contains(known.voter.id.controller)
+          ? name +
+                " is running, but does not take part in the quorum. Check its log, and that it can "
+                "reach the other controllers. If it has lost its data directory"
+          : name + silent +
+                ". If its process has ended, start it. Otherwise check its log, its machine and "
+                "its network. If it is permanently lost";
+  words += ", run weir quorum remove " + id + " and add another controller";
   if (!known.voter.is_learner && SpareVoters(facts) <= 0) {
     words += ". If one more fails, the quorum loses its majority";
   }
   Add(findings, kUnhealthy, "controller_away", "controllers/" + id, std::move(words));
 }
 
+void FindControllerDisk(const node::v1::ControllerDisk& disk, const std::string& subject,
+                        const std::string& name, Findings& findings) {
+  const std::string room = disk.total_bytes() > 0 ? " (" + Megabytes(disk.free_bytes()) + " of " +
+                                                        Megabytes(disk.total_bytes()) + " are free)"
+                                                  : "";
+  if (disk.is_full()) {
+    Add(findings, kUnhealthy, "controller_disk_full", subject,
+        "the disk of " + name + " is full" + room +
+            ", so it stores no metadata. Free up space there, without deleting files of its data "
+            "directory. It then goes on by itself");
+  } else if (disk.free_bytes() <
+             std::min(kControllerFreeBytesMin, disk.total_bytes() / kControllerFreeShareMin)) {
+    Add(findings, kWarning, "controller_disk_low", subject,
+        "the disk of " + name + " is almost full" + room +
+            ". Free up space before it stops storing metadata");
+  }
+}
+
 void FindControllers(const HealthFacts& facts, Findings& findings) {
   for (const auto& known : facts.quorum.voters) {
     const ControllerId controller = known.voter.id.controller;
-    // The active one goes on leading with a hung disk, because the others make a majority.
-    const bool is_active = facts.quorum.leader && facts.quorum.leader->id == controller;
-    if (is_active && known.match >= facts.settled) continue;
     const std::string subject = "controllers/" + std::to_string(controller.value());
     const std::string name =
         "controller " + std::to_string(controller.value()) + " at " + known.voter.endpoint;
+    if (const auto disk = facts.controller_disks.find(controller);
+        disk != facts.controller_disks.end()) {
+      FindControllerDisk(disk->second, subject, name, findings);
+      if (disk->second.is_full()) continue;
+    }
+    // The active one goes on leading with a hung disk, because the others make a majority.
+    const bool is_active = facts.quorum.leader && facts.quorum.leader->id == controller;
+    if (is_active && known.match >= facts.settled) continue;
     // Of whom the active one has not heard in its term, nothing is known.
     const bool is_behind = known.match == LogIndex(0) || known.match < facts.settled;
     if (!is_active && IsAway(facts, known)) {
@@ -117,12 +153,16 @@ bool HasReplacement(const metadata::Image& image, NodeId away) {
   });
 }
 
-void FindAwayNode(const metadata::Image& image, const metadata::Node& node, bool has_session,
+void FindAwayNode(const HealthFacts& facts, const metadata::Node& node, bool has_session,
                   bool is_empty, Findings& findings) {
   const std::string id = std::to_string(node.id.value());
   const std::string subject = "nodes/" + id;
   if (node.state == metadata::NodeState::kStopping && has_session) {
     Add(findings, kUnhealthy, "nodes_down", subject, "node " + id + " is in a controlled shutdown");
+  } else if (facts.registering.contains(node.id) || (has_session && IsMetadataStalled(facts))) {
+    Add(findings, kUnhealthy, "nodes_down", subject,
+        "node " + id + " is running, and cannot serve until the controllers have committed its " +
+            "registration. If this persists, follow the findings about the controllers");
   } else if (has_session) {
     Add(findings, kUnhealthy, "nodes_down", subject,
         "node " + id + " is starting and still opening its replicas. If this persists, " +
@@ -131,17 +171,22 @@ void FindAwayNode(const metadata::Image& image, const metadata::Node& node, bool
     Add(findings, kWarning, "node_gone", subject,
         "node " + id + " is decommissioned, empty and stopped. Remove it with weir node remove " +
             id);
+  } else if (PLANTED_BUG("health: an offline node is taken for ended")) {
+    Add(findings, kUnhealthy, "nodes_down", subject, "node " + id + " is offline. Start it");
   } else {
     Add(findings, kUnhealthy, "nodes_down", subject,
-        "node " + id + " is offline. Start its process. If it is permanently lost, " +
-            (HasReplacement(image, node.id) ? "" : "add a node first, and then ") +
+        "node " + id + " is offline. If its process has ended, start it. Otherwise check its " +
+            "log, its machine, and its network path to the controllers. If it is permanently " +
+            "lost, " + (HasReplacement(facts.image, node.id) ? "" : "add a node first, and then ") +
             "rebuild its replicas on other nodes with weir node decommission " + id);
   }
 }
 
 void FindNodes(const HealthFacts& facts, Findings& findings) {
   if (facts.image.nodes.empty()) {
-    Add(findings, kUnhealthy, "no_nodes", "", "no storage node has registered yet: start one");
+    Add(findings, kUnhealthy, "no_nodes", "",
+        "no storage node has registered yet. If none is running, start one. Otherwise check its "
+        "log and its --controllers");
   }
   std::set<NodeId> holding;
   for (const auto& [id, partition] : facts.image.partitions) {
@@ -152,7 +197,7 @@ void FindNodes(const HealthFacts& facts, Findings& findings) {
     const bool is_empty = !holding.contains(id);
     const std::string number = std::to_string(id.value());
     if (!has_session || !node.is_active()) {
-      FindAwayNode(facts.image, node, has_session, is_empty, findings);
+      FindAwayNode(facts, node, has_session, is_empty, findings);
     } else if (node.is_draining() && is_empty) {
       const bool returns = node.duty == metadata::NodeDuty::kDraining;
       Add(findings, kWarning, "node_drained", "nodes/" + number,
@@ -223,7 +268,7 @@ void FindOutdatedControllers(const HealthFacts& facts, Findings& findings) {
     Add(findings, kWarning, "controllers_outdated", "nodes/" + number,
         "node " + number +
             " would not find the quorum after a restart, because all of its --controllers have "
-            "been replaced. Start it with --controllers=" +
+            "been replaced. Restart it with --controllers=" +
             current);
   }
 }
@@ -390,10 +435,12 @@ std::string Legible(const std::string& bytes, size_t bytes_max) {
 
 Findings Examine(const HealthFacts& facts, const std::vector<FindProblems>& of_features) {
   Findings found;
-  for (auto* find : {FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
-                     FindPartitions, FindMisplacedLeaders, FindSlowHandovers, FindDamagedReplicas,
-                     FindSuspectedLosses, FindFailedCompactions, FindStuckStableOffsets,
-                     FindFeatures, FindMissingTopics, FindSecurityProblems}) {
+  for (auto* find :
+       {FindStalledMetadata, FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
+        FindPartitions, FindStalledPartitions, FindSharedAddresses, FindUnreachedListeners,
+        FindMisplacedLeaders, FindSlowHandovers, FindDamagedReplicas, FindSuspectedLosses,
+        FindFailedCompactions, FindStuckStableOffsets, FindFeatures, FindMissingTopics,
+        FindSecurityProblems}) {
     find(facts, found);
   }
   for (const FindProblems find : of_features) find(facts, found);

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,10 @@ struct HealthFacts {
   WallTime now = {};
   std::vector<decide::Diagnosis> diagnoses = {};
   std::vector<NodeId> with_outdated_controllers = {};
+  // Of the controllers that have just responded.
+  std::map<ControllerId, node::v1::ControllerDisk> controller_disks = {};
+  // These nodes have connected, and have no session until their registrations commit.
+  std::set<NodeId> registering = {};
 };
 
 using Findings = std::vector<admin::v1::Finding>;

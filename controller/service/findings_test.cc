@@ -152,9 +152,88 @@ TEST_F(HealthOf, ADeadControllerIsNamed) {
   facts_.quorum.voters[2].silence = seconds(12);
   EXPECT_EQ(Told(),
             "! controller_away controllers/3: controller 3 at c3:1 has not responded for 12 s. "
-            "Start its process. If it is permanently lost, run weir quorum remove 3 and add "
+            "If its process has ended, start it. Otherwise check its log, its machine and its "
+            "network. If it is permanently lost, run weir quorum remove 3 and add "
             "another controller. If one more fails, the quorum loses its majority\n");
   facts_.quorum.voters[2].silence = milliseconds(300);
+  EXPECT_EQ(Told(), "");
+}
+
+TEST_F(HealthOf, AProcessThatRespondsIsNotToBeStarted) {
+  facts_.quorum.voters[2].silence = seconds(12);
+  facts_.controller_disks[ControllerId(3)] = {};
+  facts_.disks.erase(NodeId(2));
+  facts_.registering = {NodeId(2)};
+  EXPECT_THAT(Told(), testing::MatchesRegex("! controller_away [^\n]* is running, [^\n]*\n"
+                                            "! nodes_down [^\n]* is running, [^\n]*\n"));
+  EXPECT_THAT(Told(), testing::Not(testing::HasSubstr("start")));
+}
+
+TEST_F(HealthOf, AControllersDiskIsLowBeforeItIsFull) {
+  node::v1::ControllerDisk& disk = facts_.controller_disks[ControllerId(1)];
+  disk.set_total_bytes(100'000 * kMebibyte);
+  disk.set_free_bytes(512 * kMebibyte);
+  EXPECT_EQ(Told(), "");
+  disk.set_free_bytes(511 * kMebibyte);
+  EXPECT_THAT(Told(), testing::StartsWith("? controller_disk_low controllers/1: "));
+  disk.set_total_bytes(1000 * kMebibyte);
+  EXPECT_EQ(Told(), "") << "half of a small disk is free";
+  disk.set_is_full(true);
+  EXPECT_THAT(Told(), testing::StartsWith("! controller_disk_full controllers/1: "));
+}
+
+TEST_F(HealthOf, MetadataIsStalledWithoutProgressAndNotByItsBacklog) {
+  facts_.quorum.commit = LogIndex(50);
+  facts_.quorum.voters[0].match = LogIndex(51);
+  facts_.quorum.uncommitted_age = seconds(60);
+  facts_.quorum.commit_stall = seconds(4);
+  EXPECT_EQ(Told(), "");
+  facts_.quorum.commit_stall = seconds(5);
+  EXPECT_THAT(Told(), testing::MatchesRegex(
+                          "! metadata_stalled .* by controller 2, controller 3\\. Check.*"));
+}
+
+TEST_F(HealthOf, AStalledPartitionCountsOnlyInItsLeadersEpoch) {
+  node::v1::HealthReport& report = facts_.reports.emplace_back();
+  report.set_node_id(1);
+  auto& stalled = *report.add_stalled_partitions();
+  stalled.set_topic_id(kOrders.ToBytes());
+  stalled.set_leader_epoch(facts_.image.partitions.Find(kFirst)->leader_epoch.value());
+  EXPECT_THAT(Told(), testing::StartsWith("! partitions_stalled nodes/1: node 1 has not begun"));
+  stalled.set_is_serving(true);
+  stalled.add_awaited_nodes(3);
+  EXPECT_THAT(Told(), testing::HasSubstr("have not been stored by node 3."));
+  stalled.add_awaited_nodes(1);
+  EXPECT_THAT(Told(), testing::HasSubstr("has not stored the records itself"));
+  ChangePartition([](auto& partition) { ++partition.leader_epoch; });
+  EXPECT_EQ(Told(), "");
+}
+
+TEST_F(HealthOf, TwoNodesMustNotShareAnAddress) {
+  const auto advertise = [&](int id, std::vector<metadata::Listener> listeners) {
+    listeners.push_back({"internal", "host-" + std::to_string(id), 9293});
+    ChangeNode(id, [&](auto& node) { node.listeners = listeners; });
+  };
+  for (const int id : {1, 3}) advertise(id, {{"kafka", "127.0.0.1", 9092}});
+  EXPECT_THAT(Told(),
+              testing::MatchesRegex("! address_shared nodes/3: .*127.0.0.1:9092.*node 1.*"));
+  for (const int id : {1, 3}) advertise(id, {{"client", "::1", 9292}, {"kafka", "proxy", id}});
+  EXPECT_THAT(Told(), testing::MatchesRegex("\\? address_shared .*--advertise_client\n"));
+  facts_.disks.erase(NodeId(1));
+  EXPECT_THAT(Told(), testing::Not(testing::HasSubstr("address_shared")));
+}
+
+TEST_F(HealthOf, AnUnreachedAddressIsUnhealthyOnlyIfThatIsCertain) {
+  ChangeNode(1, [](auto& node) { node.listeners = {{"kafka", "proxy", 9092}}; });
+  node::v1::HealthReport& report = facts_.reports.emplace_back();
+  report.set_node_id(1);
+  auto& unreached = *report.add_unreached_listeners();
+  unreached.set_name("kafka");
+  unreached.set_address("proxy:9092");
+  EXPECT_THAT(Told(), testing::StartsWith("? address_unverified nodes/1: "));
+  unreached.set_is_conclusive(true);
+  EXPECT_THAT(Told(), testing::StartsWith("! address_unreachable nodes/1: "));
+  ChangeNode(1, [](auto& node) { node.listeners[0].port = 9093; });
   EXPECT_EQ(Told(), "");
 }
 
@@ -181,7 +260,9 @@ TEST_F(HealthOf, TheActiveControllerIsBehindIfItsDiskHangs) {
 TEST_F(HealthOf, ANodeThatIsAwayIsOneWithoutASession) {
   facts_.disks.erase(NodeId(2));
   EXPECT_EQ(Told(),
-            "! nodes_down nodes/2: node 2 is offline. Start its process. If it is permanently "
+            "! nodes_down nodes/2: node 2 is offline. If its process has ended, start it. "
+            "Otherwise check its log, its machine, and its network path to the controllers. If it "
+            "is permanently "
             "lost, add a node first, and then rebuild its replicas on other nodes with weir node "
             "decommission 2\n");
   ChangeNode(2, [](auto& node) { node.state = metadata::NodeState::kFenced; });
@@ -471,6 +552,14 @@ TEST_F(TieredHealthOf, NamesTheTopicsWhoseRecordsNoBackupHas) {
                           "\\? topics_not_backed_up topics/uploaded: [^\n]*disable=false\n"));
   for (int i = 10; i < 40; ++i) add("t" + std::to_string(i), false);
   EXPECT_THAT(Told(), testing::HasSubstr("t27, t28 and 11 more."));
+}
+
+TEST_F(TieredHealthOf, KnowsThatEarlierBackupsHaveATopicWhoseTieringIsOff) {
+  facts_.image.topic_ids.Set("orders", kOrders);
+  EXPECT_THAT(Told(), testing::HasSubstr("no backup has the new records of these topics"));
+  facts_.image.remote_logs.Set(kFirst, {.is_active = false});
+  EXPECT_THAT(Told(), testing::HasSubstr("Backups from before that keep their uploaded records"));
+  EXPECT_THAT(Told(), testing::Not(testing::HasSubstr("no backup has")));
 }
 
 TEST_F(TieredHealthOf, ANodeWithoutABucketAndAnUnfinishedRestoreAreUnhealthy) {

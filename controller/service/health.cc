@@ -30,7 +30,10 @@ std::vector<metadata::Voter> Answering(const metadata::Image& image,
 }
 
 // Beside the strand, for it goes through all partitions, and every scrape asks.
-host::Task<Findings> Examined(host::Host host, HealthFacts facts, Features features) {
+host::Task<Findings> Examined(host::Host host, HealthFacts facts, Features features,
+                              ControllerDisks* disks) {
+  // The silent ones are asked too, because a response shows that their processes run.
+  facts.controller_disks = co_await disks->Read(facts.quorum.voters);
   facts.others = co_await AskFeatures(host, Answering(facts.image, facts.quorum));
   co_return co_await host::Computed(host.work, [facts = std::move(facts), features] {
     return Examine(facts, FindersOf(features));
@@ -76,7 +79,14 @@ host::Methods Health::Methods() {
   auto report = [this](const host::Caller& caller, auto request, auto respond) {
     edge::RespondWith(respond, Receive(caller, std::move(request)));
   };
-  return {{node::v1::HealthReports::kReport,
+  auto read_disk = [this](const host::Caller&, const auto&, auto respond) {
+    controller_disks_->ReadOwn([respond = std::move(respond)](ControllerDisks::Disk disk) mutable {
+      respond(host::CallStatus::Ok(), std::move(disk));
+    });
+  };
+  return {{node::v1::HealthReports::kGetControllerDisk,
+           edge::Unary<node::v1::GetControllerDiskRequest, ControllerDisks::Disk>(read_disk)},
+          {node::v1::HealthReports::kReport,
            edge::Unary<node::v1::HealthReport, node::v1::ReportResponse>(report)},
           {node::v1::HealthReports::kReportSecurity,
            edge::Unary<node::v1::SecurityReport, node::v1::ReportResponse>(report)}};
@@ -128,8 +138,9 @@ void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
   for (const auto& [id, node] : image.nodes) {
     if (const auto* disks = sessions_->DisksOf(id)) facts.disks.emplace(id, *disks);
     if (sessions_->HasOutdatedControllers(id)) facts.with_outdated_controllers.push_back(id);
+    if (sessions_->IsRegistering(id)) facts.registering.insert(id);
   }
-  host::Spawn<Findings>(Examined(host_, std::move(facts), features_),
+  host::Spawn<Findings>(Examined(host_, std::move(facts), features_, controller_disks_),
                         lifetime_.Bind(std::move(found)));
 }
 

@@ -9,6 +9,7 @@
 #include "common/edge/methods.h"
 #include "common/host/host.h"
 #include "controller/quorum/quorum.h"
+#include "controller/service/controller_disks.h"
 #include "controller/service/feature.h"
 #include "controller/service/findings.h"
 #include "controller/service/node_reports.h"
@@ -32,8 +33,13 @@ class SettledIndex {
 class Health : public machine::MachineObserver<metadata::Image> {
  public:
   // All outlive this.
-  Health(host::Host host, const Sessions* sessions, const Upkeep* upkeep, Features features)
-      : host_(host), sessions_(sessions), upkeep_(upkeep), features_(features) {}
+  Health(host::Host host, const Sessions* sessions, const Upkeep* upkeep, Features features,
+         ControllerDisks* controller_disks)
+      : host_(host),
+        sessions_(sessions),
+        upkeep_(upkeep),
+        features_(features),
+        controller_disks_(controller_disks) {}
 
   // weir.node.v1.HealthReports. This outlives them.
   host::Methods Methods();
@@ -42,6 +48,7 @@ class Health : public machine::MachineObserver<metadata::Image> {
   void Find(const metadata::Image& image, const quorum::Quorum& quorum,
             Callback<void(Findings)> found);
   decide::Clocks::Comparison CompareClocks() const { return sessions_->clocks().Compare(); }
+  ControllerDisks& controller_disks() const { return *controller_disks_; }
   // As the node says it; null: it does not.
   const node::v1::Disk* DiskOf(NodeId node, const DirectoryId& directory) const;
 
@@ -60,6 +67,7 @@ class Health : public machine::MachineObserver<metadata::Image> {
   const Sessions* const sessions_;
   const Upkeep* const upkeep_;
   const Features features_;
+  ControllerDisks* const controller_disks_;
   SettledIndex settled_;
   NodeReports reports_;
   std::vector<metadata::Voter> voters_;

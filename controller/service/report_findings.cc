@@ -148,8 +148,8 @@ void FindDamagedReplicas(const HealthFacts& facts, Findings& findings) {
       std::ostringstream message;
       message << "node " << report.node_id() << " cannot read " << *partition << " from offset "
               << damaged.start_offset() << " to before " << damaged.end_offset()
-              << ", because its copy is corrupt. It repairs that from an intact replica, so start "
-                 "any node that may have one. If none has, weir records delete gives up these "
+              << ", because its copy is corrupt. It repairs that from an intact replica, so bring "
+                 "back any node that may have one. If none has, weir records delete gives up these "
                  "records and all earlier ones, provided that cleanup.policy includes delete. If "
                  "they are not committed, stop the node and run weir partition elect --unclean";
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "damaged_replica", ResourceName(*partition),
@@ -176,9 +176,10 @@ void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
                    ResourceName(*partition), message);
         continue;
       }
-      message << "It is unavailable until that node has heard from the other replicas, so start "
-                 "them. If they will not return, set the topic's min.insync.replicas to 1, which "
-                 "may give those records up";
+      message
+          << "It is unavailable until that node has heard from the other replicas, so bring "
+             "them back. If they will not return, set the topic's min.insync.replicas to 1, which "
+             "may give those records up";
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "leader_lacks_records",
                  ResourceName(*partition), message);
     }

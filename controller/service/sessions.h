@@ -57,6 +57,8 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
 
   // What a node that has a session says of its disks; null: it has none.
   const std::vector<node::v1::Disk>* DisksOf(NodeId node) const;
+  // The node has connected, and its registration has yet to commit.
+  bool IsRegistering(NodeId node) const { return sessions_.contains(node) && !DisksOf(node); }
   // As in the node's last heartbeat.
   bool HasOutdatedControllers(NodeId node) const;
   bool WantsToStop(NodeId node) const;

@@ -115,6 +115,24 @@ class Nodes(ConsoleCase):
 
 
 class Quorum(ConsoleCase):
+    def test_free_space_is_shown_or_unknown(self) -> None:
+        browser = self.browser
+        follower = self.api("Cluster/DescribeQuorum")["leader"] % 3 + 1
+        self.open("quorum")
+        browser.see_stat("Oldest uncommitted entry", "None")
+        browser.until(
+            lambda: (
+                [" of " in row["Free space"] for row in browser.rows("Controllers")] == [True] * 3
+            )
+        )
+        self.addCleanup(self.cluster.await_health)
+        self.addCleanup(self.cluster.sh, "weir dev restart --killed")
+        self.cluster.sh(f"weir dev kill controller-{follower}")
+        browser.row(
+            "Controllers", {"Controller": f"Controller {follower}", "Free space": "Unknown"}
+        )
+        self.assertRegex(self.cluster.sh("weir quorum status"), r"unknown +unknown")
+
     def test_leadership_is_transferred(self) -> None:
         browser = self.browser
         leader = self.api("Cluster/DescribeQuorum")["leader"]

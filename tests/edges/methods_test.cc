@@ -38,6 +38,7 @@
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/coordination_service.h"
 #include "storage/grpc/log_service.h"
+#include "storage/internal_client/record_counter.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
 #include "tests/sim/world.h"
@@ -99,6 +100,7 @@ class Methods : public testing::Test {
     methods[node::v1::Replication::kFollow.name] = feeds_.Method();
     methods[node::v1::Replication::kCopy.name] = healer_.Method();
     methods.merge(failover::WatchMethods(NodeId(1)));
+    methods.merge(storage::RecordCounterMethods(host_, nullptr));
     methods.merge(route::RoutingMethods({}));
     methods.merge(tier::GroupBackupMethods(nullptr));
     return methods;
@@ -112,7 +114,7 @@ class Methods : public testing::Test {
   quorum::PeerService peers_;
   service::ActiveController active_;
   service::Sessions sessions_{host_, &active_};
-  service::Health health_{host_, &sessions_, nullptr, {}};
+  service::Health health_{host_, &sessions_, nullptr, {}, nullptr};
   service::Admin admin_{host_, nullptr, &active_, [] { return nullptr; }};
   partition::LeaderFeeds feeds_{host_, [] { return ClusterId(); },
                                 [](const PartitionId&) { return nullptr; }};

@@ -2,16 +2,18 @@
 import type { DescribeQuorumResponse, DescribeQuorumResponse_Voter as Voter } from "weir-api";
 
 import { useQuery } from "../../api/query";
-import { NONE, count, duration } from "../../text/format";
+import { NONE, bytes, count, duration } from "../../text/format";
 import { weir } from "../../text/shell";
 import { ActionButton, ActionDialog } from "../../ui/actions";
+import { Caveats } from "../../ui/Figure";
 import { Badge, Card, Page, Stat, Stats } from "../../ui/layout";
 import { Loaded } from "../../ui/states";
 import { Table } from "../../ui/Table";
 import type { Column } from "../../ui/Table";
 
-// The same limit as in the cluster's health check.
+// The same limits as in the cluster's health check.
 const SILENT_MS = 1000;
+const STALLED_MS = 5000;
 
 function isReachable(voter: Voter): boolean {
   return Number(voter.silent_ms) < SILENT_MS;
@@ -47,6 +49,17 @@ function Role({ voter, leader }: { voter: Voter; leader: number }): JSX.Element 
   );
 }
 
+function FreeSpace({ voter }: { voter: Voter }): JSX.Element {
+  const { disk_free_bytes: free, disk_total_bytes: total } = voter;
+  const isKnown = free !== undefined && total !== undefined;
+  return (
+    <>
+      {voter.disk_full && <Badge tone="bad">Full</Badge>}{" "}
+      {isKnown ? `${bytes(free)} of ${bytes(total)}` : "Unknown"}
+    </>
+  );
+}
+
 function columns({ leader, last_index }: DescribeQuorumResponse): Column<Voter>[] {
   return [
     {
@@ -66,6 +79,7 @@ function columns({ leader, last_index }: DescribeQuorumResponse): Column<Voter>[
       isNumeric: true,
       cell: (voter) => (voter.controller_id === leader ? NONE : `${duration(voter.silent_ms)} ago`),
     },
+    { title: "Free space", isNumeric: true, cell: (voter) => <FreeSpace voter={voter} /> },
     {
       title: "Actions",
       isNumeric: true,
@@ -82,6 +96,7 @@ function columns({ leader, last_index }: DescribeQuorumResponse): Column<Voter>[
 
 function KeyFigures({ quorum }: { quorum: DescribeQuorumResponse }): JSX.Element {
   const voters = quorum.voters.filter(({ learner }) => !learner);
+  const age = quorum.uncommitted_age_ms;
   const reachable = voters.filter(isReachable).length;
   return (
     <Stats>
@@ -93,6 +108,11 @@ function KeyFigures({ quorum }: { quorum: DescribeQuorumResponse }): JSX.Element
       />
       <Stat label="Term" value={count(quorum.term)} />
       <Stat label="Commit index" value={count(quorum.commit_index)} />
+      <Stat
+        label="Oldest uncommitted entry"
+        value={age === undefined ? "Unknown" : age === "0" ? "None" : duration(age)}
+        tone={Number(age) >= STALLED_MS ? "bad" : "neutral"}
+      />
     </Stats>
   );
 }
@@ -116,6 +136,7 @@ export function Quorum(): JSX.Element {
                 rowKey={({ controller_id }) => controller_id}
               />
             </Card>
+            <Caveats of={quorum.voters} />
           </>
         )}
       </Loaded>

@@ -215,6 +215,7 @@ TEST_F(EveryMethod, AdmitsAControllerOnlyIfControllersCallIt) {
                                "Birth/Found",
                                "Stops/AskToStop",
                                "Whereabouts/Watch",
+                               "HealthReports/GetControllerDisk",
                                "HealthReports/ReportSecurity"};
   const Names at_internal_port = {"Load/GetLoad", "Audit/Append"};
   const Names at_client_port = {"Load/GetLoad", "Witness/Testify"};

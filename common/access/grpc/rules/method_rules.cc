@@ -153,6 +153,7 @@ constexpr std::pair<std::string_view, MethodRule> kRules[] = {
     {node::v1::Forwarding::kForward, kNodes},
     {node::v1::HealthReports::kReport, {.admits_nodes = true, .process_check = IsOwnReport}},
     {node::v1::HealthReports::kReportSecurity, kProcesses},
+    {node::v1::HealthReports::kGetControllerDisk, kControllers},
     {node::v1::DelegationTokens::kCreateToken, kNodes},
     {node::v1::DelegationTokens::kRenewToken, kNodes},
     {node::v1::DelegationTokens::kExpireToken, kNodes},
