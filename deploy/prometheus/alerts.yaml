@@ -11,6 +11,22 @@ groups:
           summary: "There is no active controller, so failed leaders are not replaced."
           runbook: docs/operations/alerts.md#weirnoactivecontroller
 
+      - alert: WeirMetadataStalled
+        expr: max by (namespace) (weir_quorum_uncommitted_age_seconds) > 30
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A metadata change has not committed for {{ $value | humanizeDuration }}."
+          runbook: docs/operations/alerts.md#weirmetadatastalled
+
+      - alert: WeirPartitionsStalled
+        expr: max by (namespace) (weir_cluster_stalled_leaders) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} nodes lead partitions that make no progress."
+          runbook: docs/operations/alerts.md#weirpartitionsstalled
+
       - alert: WeirPartitionsLeaderless
         expr: max by (namespace) (weir_cluster_leaderless_partitions) > 0
         for: 1m
@@ -60,7 +76,7 @@ groups:
           runbook: docs/operations/alerts.md#weirquorumunstable
 
       - alert: WeirNeedsAttention
-        expr: max by (namespace, reason) (weir_cluster_findings{reason!="unauthenticated_listener"}) > 0
+        expr: max by (namespace, reason) (weir_cluster_findings{reason!~"unauthenticated_listener|address_unverified"}) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
@@ -158,6 +174,22 @@ groups:
         annotations:
           summary: "{{ $labels.folder }} of {{ $labels.instance }} will be full within six hours."
           runbook: docs/operations/alerts.md#weirdiskfilling
+
+      - alert: WeirControllerDiskFull
+        expr: weir_controller_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of controller {{ $labels.instance }} is full, and it stores no metadata."
+          runbook: docs/operations/alerts.md#weircontrollerdiskfull
+
+      - alert: WeirControllerDiskLow
+        expr: weir_controller_disk_free_bytes / weir_controller_disk_size_bytes < 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of controller {{ $labels.instance }} has {{ $value | humanizePercentage }} of its space left."
+          runbook: docs/operations/alerts.md#weircontrollerdisklow
 
       - alert: WeirReplicaDamaged
         expr: weir_damaged_replicas > 0

@@ -15,6 +15,28 @@ tests:
         eval_time: 21m
         exp_samples: [{labels: '{severity="critical"}', value: 1}]
 
+  - name: WeirMetadataStalled
+    interval: 1m
+    input_series:
+      - {series: 'weir_quorum_uncommitted_age_seconds{instance="c1"}', values: 2x19 60+60x60}
+    alert_rule_test:
+      - {alertname: WeirMetadataStalled, eval_time: 20m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirMetadataStalled", alertstate="firing"})
+        eval_time: 21m
+        exp_samples: [{labels: '{severity="critical"}', value: 1}]
+
+  - name: WeirPartitionsStalled
+    interval: 1m
+    input_series:
+      - {series: 'weir_cluster_stalled_leaders{instance="c1"}', values: 0x19 1x60}
+    alert_rule_test:
+      - {alertname: WeirPartitionsStalled, eval_time: 20m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirPartitionsStalled", alertstate="firing"})
+        eval_time: 21m
+        exp_samples: [{labels: '{severity="critical"}', value: 1}]
+
   - name: WeirPartitionsLeaderless
     interval: 1m
     input_series:
@@ -88,6 +110,7 @@ tests:
     input_series:
       - {series: 'weir_cluster_findings{reason="drain_stuck"}', values: 1x9 stale _x9 1x60}
       - {series: 'weir_cluster_findings{reason="unauthenticated_listener"}', values: 1x80}
+      - {series: 'weir_cluster_findings{reason="address_unverified"}', values: 1x80}
     alert_rule_test:
       - {alertname: WeirNeedsAttention, eval_time: 49m, exp_alerts: []}
     promql_expr_test:
@@ -223,6 +246,29 @@ tests:
       - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirDiskFilling", alertstate="firing"})
         eval_time: 70m
         exp_samples: [{labels: '{instance="n1", folder="/a", severity="warning"}', value: 1}]
+
+  - name: WeirControllerDiskFull
+    interval: 1m
+    input_series:
+      - {series: 'weir_controller_disk_full{instance="c1"}', values: 0x19 1x60}
+    alert_rule_test:
+      - {alertname: WeirControllerDiskFull, eval_time: 20m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirControllerDiskFull", alertstate="firing"})
+        eval_time: 21m
+        exp_samples: [{labels: '{instance="c1", severity="critical"}', value: 1}]
+
+  - name: WeirControllerDiskLow
+    interval: 1m
+    input_series:
+      - {series: 'weir_controller_disk_size_bytes{instance="c1"}', values: 100x80}
+      - {series: 'weir_controller_disk_free_bytes{instance="c1"}', values: 16x19 14x60}
+    alert_rule_test:
+      - {alertname: WeirControllerDiskLow, eval_time: 29m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirControllerDiskLow", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{instance="c1", severity="warning"}', value: 1}]
 
   - name: WeirReplicaDamaged
     interval: 1m

@@ -24,6 +24,7 @@ PARTITIONS = 3
 READ, UNREAD = 400, 70
 # A busy or full machine raises these by right.
 OF_THE_MACHINE = {
+    "WeirControllerDiskLow",
     "WeirDiskFilling",
     "WeirDiskLow",
     "WeirProduceSlow",

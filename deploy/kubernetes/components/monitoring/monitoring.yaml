@@ -20,6 +20,23 @@ spec:
       for: 1m
       labels:
         severity: critical
+    - alert: WeirMetadataStalled
+      annotations:
+        runbook: docs/operations/alerts.md#weirmetadatastalled
+        summary: A metadata change has not committed for {{ $value | humanizeDuration
+          }}.
+      expr: max by (namespace) (weir_quorum_uncommitted_age_seconds) > 30
+      for: 1m
+      labels:
+        severity: critical
+    - alert: WeirPartitionsStalled
+      annotations:
+        runbook: docs/operations/alerts.md#weirpartitionsstalled
+        summary: '{{ $value }} nodes lead partitions that make no progress.'
+      expr: max by (namespace) (weir_cluster_stalled_leaders) > 0
+      for: 1m
+      labels:
+        severity: critical
     - alert: WeirPartitionsLeaderless
       annotations:
         runbook: docs/operations/alerts.md#weirpartitionsleaderless
@@ -73,7 +90,7 @@ spec:
       annotations:
         runbook: docs/operations/alerts.md#weirneedsattention
         summary: weir cluster health has found {{ $labels.reason }} for half an hour.
-      expr: max by (namespace, reason) (weir_cluster_findings{reason!="unauthenticated_listener"})
+      expr: max by (namespace, reason) (weir_cluster_findings{reason!~"unauthenticated_listener|address_unverified"})
         > 0
       for: 30m
       labels:
@@ -179,6 +196,24 @@ spec:
         predict_linear(weir_disk_free_bytes[1h], 6 * 3600) < 0
         and weir_disk_free_bytes / weir_disk_size_bytes < 0.4
       for: 30m
+      labels:
+        severity: warning
+    - alert: WeirControllerDiskFull
+      annotations:
+        runbook: docs/operations/alerts.md#weircontrollerdiskfull
+        summary: The disk of controller {{ $labels.instance }} is full, and it stores
+          no metadata.
+      expr: weir_controller_disk_full == 1
+      for: 1m
+      labels:
+        severity: critical
+    - alert: WeirControllerDiskLow
+      annotations:
+        runbook: docs/operations/alerts.md#weircontrollerdisklow
+        summary: The disk of controller {{ $labels.instance }} has {{ $value | humanizePercentage
+          }} of its space left.
+      expr: weir_controller_disk_free_bytes / weir_controller_disk_size_bytes < 0.15
+      for: 10m
       labels:
         severity: warning
     - alert: WeirReplicaDamaged
