@@ -45,16 +45,17 @@ enum class Checker {
   kTombstones,    // No copy of a log has a value whose tombstone another copy has dropped.
   kOrphans,       // In the end, every object in the bucket is referenced.
   kHarm,          // Without a fault, no load makes the cluster act or blame hardware.
+  kHealth,        // A stuck request has a finding, and what a finding says is true.
   kProgress,      // What should go on goes on, and in time.
   kProcesses,     // No process ends by itself, or by a CHECK.
 };
 
-inline constexpr std::array<std::string_view, 33> kCheckerNames = {
-    "terms",      "promises",  "logs",         "committed", "images",    "changes",    "rules",
-    "epochs",     "offsets",   "records",      "replicas",  "admins",    "topics",     "moves",
-    "owners",     "commits",   "transactions", "copies",    "folds",     "deliveries", "locks",
-    "delays",     "key order", "dead letters", "access",    "objects",   "contents",   "log start",
-    "tombstones", "orphans",   "harm",         "progress",  "processes",
+inline constexpr std::array<std::string_view, 34> kCheckerNames = {
+    "terms",      "promises",  "logs",         "committed", "images",   "changes",    "rules",
+    "epochs",     "offsets",   "records",      "replicas",  "admins",   "topics",     "moves",
+    "owners",     "commits",   "transactions", "copies",    "folds",    "deliveries", "locks",
+    "delays",     "key order", "dead letters", "access",    "objects",  "contents",   "log start",
+    "tombstones", "orphans",   "harm",         "health",    "progress", "processes",
 };
 
 static_assert(kCheckerNames.size() == static_cast<size_t>(Checker::kProcesses) + 1);

@@ -51,6 +51,8 @@ constexpr Planted kPlanted[] = {
     {"partition: acks=1 waits for no follower", "a_leader_is_isolated", 20, 2},
     {"degradation: load counts as slowness", "load_is_no_fault", 40, 6},
     {"degradation: an idle disk counts as fast", "equal_disks_are_slow", 20, 2},
+    {"health: a stalled partition goes unreported", "a_follower_is_cut_off", 5},
+    {"health: an offline node is taken for ended", "a_follower_is_cut_off", 5},
     {"decide: every stop was clean", "one_power_loss_at_a_time", 100, 21},
     {"decide: a copy counts as the original", "disks_are_restored", 200, 70},
     {"decide: requests are forgotten", "topics_while_controllers_die", 20, 4},

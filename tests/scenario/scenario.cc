@@ -80,6 +80,7 @@ Verdict Scenario::Run() {
     Do(words);
     if (everything_) Wrong(everything_->findings());
     if (no_harm_) Wrong(no_harm_->findings());
+    if (true_health_) Wrong(true_health_->findings());
     if (pipeline_) Wrong(pipeline_->stage().findings);
     if (queue_) Wrong(queue_->findings());
     if (route_) Wrong(route_->findings());
@@ -115,6 +116,7 @@ Verdict Scenario::Run() {
   flooding_.clear();
   rereading_.clear();
   no_harm_.reset();
+  true_health_.reset();
   route_.reset();
   queue_.reset();
   tenancy_.reset();
@@ -148,6 +150,7 @@ void Scenario::Do(const Words& words) {
     no_harm_ = std::make_unique<checker::NoHarm>(*cluster_);
     return;
   }
+  if (Join(words, 0) == "watch health") return true_health_->AskAlways();
   if (verb == "configure") {
     return workload::Configure(*cluster_, words.at(1), DrawSettings(words, shape_));
   }
@@ -205,6 +208,8 @@ void Scenario::MakeCluster(const Words& words) {
     if (queue_) queue_->Look();
     if (tiered_) tiered_->Look(everything_->newest());
   });
+  true_health_ =
+      std::make_unique<checker::TrueHealth>(*cluster_, [this] { return PendingRequests(); });
   if (!cluster_->Boot()) {
     Wrong(Checker::kProgress, "the cluster did not come up in 30 s");
     Wrong(Checker::kProcesses, cluster_->failures());
@@ -547,6 +552,19 @@ bool Scenario::IsSettled() const {
          (!moving_ || moving_->idle()) && (!bursting_ || bursting_->idle()) &&
          (!tenancy_ || tenancy_->idle()) && (!tiered_ || tiered_->idle()) &&
          std::ranges::all_of(replacing_, [](const auto& replacing) { return replacing->idle(); });
+}
+
+// The cluster cannot know of requests that the clients' own network holds up.
+std::vector<std::string> Scenario::PendingRequests() const {
+  if (swarm_ && swarm_->impairs_clients()) return {};
+  std::vector<std::string> pending;
+  for (const auto& [who, producing] : producing_) pending.push_back(producing->OldestPending());
+  for (const auto& [who, consuming] : consuming_) {
+    std::ranges::move(consuming->Pending(), std::back_inserter(pending));
+  }
+  if (creating_) pending.push_back(creating_->Pending());
+  std::erase(pending, "");
+  return pending;
 }
 
 void Scenario::Heal(Duration within) {

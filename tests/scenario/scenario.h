@@ -33,6 +33,9 @@
 //   flood clicks bytes=3000000 acks=1
 //   reread clicks clients=4
 //
+// Health is checked whenever a request is stuck (tests/checker/true_health.h). After "watch health"
+// its advice is checked all the time.
+//
 // "isolate busiest node" cuts it off from the other nodes, and leaves its session alone.
 //
 // Groups and transactions (tests/workload/coordinated/pipeline.h), after configs of the cluster:
@@ -77,6 +80,7 @@
 #include "tests/checker/history.h"
 #include "tests/checker/no_harm.h"
 #include "tests/checker/replicas.h"
+#include "tests/checker/true_health.h"
 #include "tests/cluster/cluster.h"
 #include "tests/scenario/settings.h"
 #include "tests/scenario/swarm.h"
@@ -155,6 +159,7 @@ class Scenario {
   void Recreate(const Words& words);
   void Move(const Words& words);
   bool IsSettled() const;
+  std::vector<std::string> PendingRequests() const;
   void Fault(const Words& words);
   void CutOff(const std::string& name);
   void Restart(const Words& words);
@@ -185,6 +190,7 @@ class Scenario {
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<checker::Everything> everything_;
   std::unique_ptr<checker::NoHarm> no_harm_;
+  std::unique_ptr<checker::TrueHealth> true_health_;
   std::vector<std::unique_ptr<workload::Flooding>> flooding_;
   std::vector<std::unique_ptr<workload::Rereading>> rereading_;
   std::vector<std::unique_ptr<workload::ReplacingVoters>> replacing_;

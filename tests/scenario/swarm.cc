@@ -195,6 +195,7 @@ void Swarm::Begin(const std::vector<Fault>& faults) {
 
 void Swarm::Hear(const Fault& fault, bool begins) {
   if (IsBucketFault(fault.kind)) return HearOfBucket(fault, begins);
+  if (std::ranges::count(fault.who, "client") > 0) client_faults_ += begins ? 1 : -1;
   const std::string& name = fault.who[0];
   if (IsOfDisk(fault.kind)) {
     bad_disks_[name] = begins ? Instant::Never() : cluster_.world().now() + kExcuse;

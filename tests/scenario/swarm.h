@@ -37,6 +37,8 @@ class Swarm {
   void Begin(const std::vector<sim::Fault>& faults);
   // All that was lost is replaced.
   bool idle() const { return lost_disks_.idle(); }
+  // A fault of a link impairs the clients' own network now.
+  bool impairs_clients() const { return client_faults_ > 0; }
   // What should not have gone on, and did, in words.
   const std::vector<std::string>& wrong() const { return wrong_; }
 
@@ -56,6 +58,7 @@ class Swarm {
   // Null if the cluster has none.
   sim::SimBucket* const bucket_;
   LostDisks lost_disks_;
+  int client_faults_ = 0;
   std::set<std::string> flipped_;
   // Of the disks of nodes, taken as a fault began.
   std::map<std::string, sim::FileTree> copies_;

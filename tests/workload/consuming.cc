@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/concat.h"
 #include "common/edge/methods.h"
 #include "proto/log/log.pb.h"
 
@@ -80,6 +81,20 @@ bool Consuming::HasReachedTheEnd() const {
     auto position = positions.find(end.first);
     return position != positions.end() && position->second >= end.second;
   });
+}
+
+std::vector<std::string> Consuming::Pending() const {
+  if (history_.allows_loss() || (!consumer_ && !kafka_consumer_)) return {};
+  std::vector<std::string> pending;
+  const auto positions = consumer_ ? consumer_->positions() : kafka_consumer_->positions();
+  for (const auto& [partition, end] : history_.ends()) {
+    const auto found = positions.find(partition);
+    const Offset position = found == positions.end() ? Offset(0) : found->second;
+    if (position >= end) continue;
+    pending.push_back(Concat("the fetch of ", shape_.topic, "/", partition, " at ", position,
+                             " by ", shape_.name));
+  }
+  return pending;
 }
 
 void Consuming::AskNext() {

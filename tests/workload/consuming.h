@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "client/driver/consumer.h"
 #include "client/driver/routing.h"
@@ -43,6 +44,8 @@ class Consuming {
   size_t records() const { return records_; }
   // It has passed all that producers were told of, unless that may be lost.
   bool HasReachedTheEnd() const;
+  // The fetches of acknowledged records that it has yet to get.
+  std::vector<std::string> Pending() const;
   // Why the consumer gave up, which it never should; empty if it did not.
   const std::string& failure() const { return failure_; }
 

@@ -18,6 +18,10 @@ class Creating {
   void Begin() { CreateNext(); }
   void End() { ended_ = true; }
   bool idle() const { return !under_way_; }
+  // Empty if no request waits.
+  std::string Pending() const {
+    return under_way_ ? "the creation of topic " + std::to_string(next_ - 1) : "";
+  }
 
   const std::set<std::string>& acknowledged() const { return acknowledged_; }
   // Topics that were refused for another reason than that nobody answered in time.

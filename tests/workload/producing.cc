@@ -27,6 +27,12 @@ void Producing::Begin() {
   SendNext();
 }
 
+std::string Producing::OldestPending() const {
+  if (under_way_.empty()) return "";
+  const checker::Written& record = under_way_.begin()->second;
+  return "record " + std::to_string(record.number) + " of " + record.key + " for " + shape_.topic;
+}
+
 void Producing::SendNext() {
   if (ended_) return;
   checker::Written record;

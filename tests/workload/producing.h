@@ -37,6 +37,9 @@ class Producing {
   void End() { ended_ = true; }
   bool idle() const { return producer_ ? producer_->idle() : kafka_producer_->idle(); }
 
+  // The record that has waited longest; empty if none waits.
+  std::string OldestPending() const;
+
   const checker::History& history() const { return history_; }
   size_t failed() const { return failed_; }
   // Why a record was given up last; empty if none was.
