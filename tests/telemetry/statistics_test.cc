@@ -277,6 +277,9 @@ TEST_F(Statistics, ShowsOnlyWhatTheCallerMayDescribe) {
   Seek("audit", "topics: 'orders' offset: 0");
   EXPECT_EQ(Lag("name: 'groups/billing'")->history(0).lag(), 43);
 
+  // The node remembers the last listing, which is not the next caller's to see.
+  EXPECT_GT(Topics("include_internal: true")->total_size(), 1);
+  EXPECT_EQ(Groups("")->total_size(), 2);
   const auto topics = Topics("include_internal: true", "alice").value();
   EXPECT_EQ(topics.total_size(), 1);
   EXPECT_EQ(topics.totals().partition_count(), 3);

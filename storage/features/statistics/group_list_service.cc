@@ -139,21 +139,29 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
   const auto all = co_await all_groups_.Get();
 
   ListGroupStatisticsResponse response;
-  std::vector<const GroupRow*> rows;
-  {
-    access::ListingFilter filter(*core_.access, caller, admin::v1::Statistics::kListGroupStatistics,
-                                 security::Operation::kDescribe, security::ResourceType::kGroup);
+  access::ListingFilter filter(*core_.access, caller, admin::v1::Statistics::kListGroupStatistics,
+                               security::Operation::kDescribe, security::ResourceType::kGroup);
+  ListingKey key = ListingKey::Of(caller, request, core_.image().index, all);
+  // A topic's readers are not part of the snapshot.
+  auto rows = names_topic ? nullptr : last_listing_.Find(key);
+  if (!rows) {
+    std::vector<const GroupRow*> selected;
     for (const GroupRow& row : all->rows) {
       if (names_topic && !readers.ids.contains(row.id)) continue;
-      if (Matches(row, request) && filter.Shows(row.id)) rows.push_back(&row);
+      if (Matches(row, request) && filter.Shows(row.id)) selected.push_back(&row);
     }
-    if (const auto why = filter.WhyPartial()) {
-      api::AddCaveat(response, "total_size", api::kPartial, *why);
-    }
+    auto sort = [all, selected = std::move(selected), whole = paging->Whole()]() mutable {
+      return GroupPage(std::move(selected), whole);
+    };
+    auto sorted = co_await host::Computed(core_.host.work, std::move(sort));
+    rows = last_listing_.Store(std::move(key), std::move(sorted));
+  }
+  if (const auto why = filter.WhyPartial()) {
+    api::AddCaveat(response, "total_size", api::kPartial, *why);
   }
   std::set<int32_t> unavailable = all->unavailable_partitions;
   unavailable.merge(readers.unavailable_partitions);
-  response.set_total_size(static_cast<int32_t>(rows.size()));
+  response.set_total_size(static_cast<int32_t>(rows->size()));
   response.set_unavailable_coordinator_count(static_cast<int32_t>(unavailable.size()));
   if (!unavailable.empty()) {
     api::AddCaveat(response, "total_size", api::kPartial, "A group coordinator did not respond.");
@@ -161,7 +169,7 @@ host::Task<Answer<ListGroupStatisticsResponse>> GroupListService::List(
   const TopicFilter shows = [&](const std::string& topic) {
     return access::MayDescribe(*core_.access, caller, security::Resource::Topic(topic));
   };
-  co_await DescribePage(GroupPage(std::move(rows), *paging), request.topic(), shows, &response);
+  co_await DescribePage(paging->PageOf(*rows), request.topic(), shows, &response);
   co_return response;
 }
 

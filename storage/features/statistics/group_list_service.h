@@ -11,6 +11,7 @@
 
 #include "proto/node/statistics.pb.h"
 #include "storage/features/statistics/core/group_table.h"
+#include "storage/features/statistics/last_listing.h"
 #include "storage/features/statistics/shared_snapshot.h"
 #include "storage/shard/shard_core.h"
 
@@ -43,6 +44,7 @@ class GroupListService {
 
   const storage::ShardCore& core_;
   SharedSnapshot<AllGroups> all_groups_;
+  LastListing<std::vector<const GroupRow*>> last_listing_;
 };
 
 }  // namespace weir::statistics

@@ -43,19 +43,26 @@ host::Task<Answer<admin::v1::ListTopicStatisticsResponse>> TopicListService::Lis
   if (!paging) co_return std::unexpected(paging.error());
   CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
   const auto survey = co_await survey_.Get();
-  // The rows point into this copy.
   const metadata::Image image = core_.image();
   const bool names_topic = !request.topic().empty();
   if (const auto topic = storage::FindTopic(image, request.topic()); names_topic && !topic) {
     co_return std::unexpected(topic.error());
   }
-  auto select = [image, survey, request] { return SelectTopics(image, survey->loads, request); };
-  std::vector<TopicRow> rows = co_await host::Computed(core_.host.work, std::move(select));
-
   access::ListingFilter filter(*core_.access, caller, admin::v1::Statistics::kListTopicStatistics,
                                security::Operation::kDescribe, security::ResourceType::kTopic);
-  std::erase_if(rows, [&](const TopicRow& row) { return !filter.Shows(row.name); });
-  admin::v1::ListTopicStatisticsResponse response = TopicPage(std::move(rows), *paging);
+  ListingKey key = ListingKey::Of(caller, request, image.index, survey);
+  auto listing = last_listing_.Find(key);
+  if (!listing) {
+    auto select = [image, survey, request] { return SelectTopics(image, survey->loads, request); };
+    std::vector<TopicRow> rows = co_await host::Computed(core_.host.work, std::move(select));
+    std::erase_if(rows, [&](const TopicRow& row) { return !filter.Shows(row.name); });
+    auto sort = [image, rows = std::move(rows), order = *paging]() mutable {
+      return Listing{image, {std::move(rows), order}};
+    };
+    Listing sorted = co_await host::Computed(core_.host.work, std::move(sort));
+    listing = last_listing_.Store(std::move(key), std::move(sorted));
+  }
+  admin::v1::ListTopicStatisticsResponse response = TopicPage(listing->topics, *paging);
   if (names_topic && !response.topics().empty()) {
     AddPartitionLoads(image, survey->loads, *response.mutable_topics(0));
   }

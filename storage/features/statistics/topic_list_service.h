@@ -7,6 +7,7 @@
 #include <set>
 
 #include "storage/features/statistics/core/topic_table.h"
+#include "storage/features/statistics/last_listing.h"
 #include "storage/features/statistics/shared_snapshot.h"
 #include "storage/shard/shard_core.h"
 
@@ -28,10 +29,17 @@ class TopicListService {
     size_t size() const { return loads.size(); }
   };
 
+  struct Listing {
+    // The rows point into this copy.
+    metadata::Image image;
+    SortedTopics topics;
+  };
+
   host::Task<Survey> SurveyNodes();
 
   const storage::ShardCore& core_;
   SharedSnapshot<Survey> survey_;
+  LastListing<Listing> last_listing_;
 };
 
 }  // namespace weir::statistics

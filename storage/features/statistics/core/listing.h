@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -25,6 +26,17 @@ struct Paging {
   bool is_descending = false;
   size_t skip = 0;
   size_t size = 0;
+
+  // One page with all rows, in the same order.
+  Paging Whole() const { return {field, is_descending, 0, std::numeric_limits<int32_t>::max()}; }
+
+  template <class Row>
+  std::vector<Row> PageOf(const std::vector<Row>& sorted) const {
+    const auto at = [&](size_t index) {
+      return sorted.begin() + static_cast<ptrdiff_t>(std::min(index, sorted.size()));
+    };
+    return {at(skip), at(skip + size)};
+  }
 };
 
 struct ListRules {

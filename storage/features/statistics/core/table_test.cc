@@ -61,8 +61,8 @@ class TopicTable : public testing::Test {
 
   admin::v1::ListTopicStatisticsResponse List(const std::string& text) {
     const auto request = FromText<admin::v1::ListTopicStatisticsRequest>(text);
-    return TopicPage(SelectTopics(image_, PartitionLoads(reports_), request),
-                     ParseTopicPaging(request).value());
+    const Paging paging = ParseTopicPaging(request).value();
+    return TopicPage({SelectTopics(image_, PartitionLoads(reports_), request), paging}, paging);
   }
   std::vector<std::string> Names(const std::string& text) {
     const auto response = List(text);

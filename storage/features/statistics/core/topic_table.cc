@@ -225,13 +225,14 @@ std::vector<TopicRow> SelectTopics(const metadata::Image& image, const Partition
   return rows;
 }
 
-admin::v1::ListTopicStatisticsResponse TopicPage(std::vector<TopicRow> rows, const Paging& paging) {
+SortedTopics::SortedTopics(std::vector<TopicRow> selected, const Paging& paging)
+    : totals(SumOf(selected)), rows(SortTopics(std::move(selected), paging.Whole())) {}
+
+admin::v1::ListTopicStatisticsResponse TopicPage(const SortedTopics& topics, const Paging& paging) {
   admin::v1::ListTopicStatisticsResponse response;
-  response.set_total_size(static_cast<int32_t>(rows.size()));
-  PutTopic(SumOf(rows), response.mutable_totals());
-  for (const TopicRow& row : SortTopics(std::move(rows), paging)) {
-    PutTopic(row, response.add_topics());
-  }
+  response.set_total_size(static_cast<int32_t>(topics.rows.size()));
+  PutTopic(topics.totals, response.mutable_totals());
+  for (const TopicRow& row : paging.PageOf(topics.rows)) PutTopic(row, response.add_topics());
   return response;
 }
 

@@ -91,8 +91,15 @@ Answer<Paging> ParseTopicPaging(const admin::v1::ListTopicStatisticsRequest& req
 std::vector<TopicRow> SelectTopics(const metadata::Image& image, const PartitionLoads& loads,
                                    const admin::v1::ListTopicStatisticsRequest& request);
 
-// One page of `rows`, with the totals of all of them.
-admin::v1::ListTopicStatisticsResponse TopicPage(std::vector<TopicRow> rows, const Paging& paging);
+struct SortedTopics {
+  SortedTopics(std::vector<TopicRow> selected, const Paging& paging);
+
+  TopicRow totals;
+  std::vector<TopicRow> rows;
+};
+
+// One page of the rows, with the totals of all of them.
+admin::v1::ListTopicStatisticsResponse TopicPage(const SortedTopics& topics, const Paging& paging);
 
 void AddPartitionLoads(const metadata::Image& image, const PartitionLoads& loads,
                        admin::v1::TopicStatistics& topic);
