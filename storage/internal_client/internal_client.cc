@@ -121,12 +121,12 @@ Answer<Selection> InternalClient::Select(const std::string& name,
                   topic_name + " has no partition " + std::to_string(partition) +
                       "; its partitions are 0 to " + std::to_string(count - 1));
   }
+  std::ranges::sort(partitions);
+  partitions.erase(std::ranges::unique(partitions).begin(), partitions.end());
   if (partitions.empty()) {
     partitions.resize(static_cast<size_t>(count));
     std::iota(partitions.begin(), partitions.end(), 0);
   }
-  std::ranges::sort(partitions);
-  partitions.erase(std::ranges::unique(partitions).begin(), partitions.end());
   return Selection{topic->id, count, std::move(partitions)};
 }
 

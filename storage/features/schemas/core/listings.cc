@@ -35,6 +35,7 @@ class Page {
   }
 
   const VersionKey& first() const { return first_; }
+  int left() const { return left_; }
   const std::string& next_token() const { return next_token_; }
 
   // False if the page is full. The next one then begins with `key`.
@@ -82,13 +83,20 @@ bool IsListed(bool is_deleted, v1::DeletedSchemas wanted) {
          is_deleted == (wanted == v1::DELETED_SCHEMAS_ONLY);
 }
 
-std::vector<FoundVersion> UsesOf(const State& state, const std::vector<SchemaKey>& keys) {
+// The listed ones from the page's start on: whole subjects, and enough to overflow the page.
+std::vector<FoundVersion> UsesOf(const State& state, const std::vector<SchemaKey>& keys,
+                                 v1::DeletedSchemas wanted, const Page& page) {
   std::vector<FoundVersion> uses;
   for (const SchemaKey& key : keys) {
-    for (VersionKey& use : Linked(state.uses, key)) {
+    int subjects = 0;
+    ForEachLink(state.uses, key, page.first(), [&](const VersionKey& use) {
       const Version version = *state.versions.Find(use);
-      uses.push_back({std::move(use), version});
-    }
+      if (!IsListed(version.is_deleted, wanted)) return true;
+      const bool is_new = subjects == 0 || uses.back().key.subject != use.subject;
+      if (is_new && subjects++ > page.left()) return false;
+      uses.push_back({use, version});
+      return true;
+    });
   }
   std::ranges::sort(uses, {}, &FoundVersion::key);
   return uses;
@@ -96,17 +104,21 @@ std::vector<FoundVersion> UsesOf(const State& state, const std::vector<SchemaKey
 
 // For every request but one by prefix.
 Outcome<std::vector<FoundVersion>> Selected(const State& state,
-                                            const v1::ListSchemaVersionsRequest& request) {
+                                            const v1::ListSchemaVersionsRequest& request,
+                                            const Page& page) {
+  const auto uses_of = [&](const std::vector<SchemaKey>& keys) {
+    return UsesOf(state, keys, request.deleted(), page);
+  };
   if (request.has_schema()) {
     const Outcome<SchemaKey> key = FindSchema(state, request.schema());
     if (!key) return std::unexpected(key.error());
-    if (request.schema().guid().empty()) return UsesOf(state, {*key});
-    return UsesOf(state, Linked(state.by_guid, Digest::Of(StoredAt(state, *key).guid())));
+    if (request.schema().guid().empty()) return uses_of({*key});
+    return uses_of(Linked(state.by_guid, Digest::Of(StoredAt(state, *key).guid())));
   }
   if (request.has_referencing()) {
     const auto target = FindVersion(state, request.referencing().subject(), request.referencing());
     if (!target) return std::unexpected(target.error());
-    return UsesOf(state, Linked(state.referrers, target->key));
+    return uses_of(Linked(state.referrers, target->key));
   }
   const bool hides = request.deleted() == v1::DELETED_SCHEMAS_UNSPECIFIED;
   auto all = VersionsOf(state, request.subject(), hides ? Deleted::kHidden : Deleted::kIncluded);
@@ -209,7 +221,7 @@ Outcome<v1::ListSchemaVersionsResponse> ListVersions(const State& state,
   };
   if (request.has_prefix() || request.of_case() == v1::ListSchemaVersionsRequest::OF_NOT_SET) {
     ForEachSubject(state, request.prefix(), page->first().subject, add);
-  } else if (auto selected = Selected(state, request)) {
+  } else if (auto selected = Selected(state, request, *page)) {
     add(*std::move(selected));
   } else {
     return std::unexpected(selected.error());
