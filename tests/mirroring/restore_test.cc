@@ -4,6 +4,7 @@
 #include <string>
 
 #include "common/records/batch_builder.h"
+#include "proto/admin/coordinators.pb.h"
 #include "proto/admin/restore.pb.h"
 #include "tests/cluster/security_admin.h"
 #include "tests/mirroring/mirror_fixture.h"
@@ -97,6 +98,33 @@ TEST_F(RestoredMirror, CopiesOnFromTheBucketAndCanBePromoted) {
   const ValuesByOffset records = restored.Read(kOrders);
   EXPECT_THAT(ValuesOf({records.find(10), records.end()}),
               ElementsAre("undecided", "behind", "later", "south"));
+}
+
+// Both leave offsets without a record at the end of the log.
+TEST_F(RestoredMirror, LeavesNoLagAfterARestoreOrAPromotion) {
+  lost_.CreateTopic("own", 1, {{"remote.storage.enable", "true"}});
+  lost_.Write("own", {"a", "b"});
+  lost_.Commit("own-reader", "own", {2});
+  east_.Write(kOrders, {"a", "b"});
+  east_.Commit("billing", kOrders, {2});
+  MirrorAndBackUp();
+  Region& restored = LoseAndRestore();
+  Resume(restored);
+  AwaitCopy(east_, restored);
+  Promote(restored);
+  AwaitWritable(restored);
+
+  for (const auto& [group, topic] : Settings{{"own-reader", "own"}, {"billing", kOrders}}) {
+    const auto position = [&] {
+      const auto request = Named<v1::GetGroupRequest>("groups/" + group);
+      return restored.Call<v1::Group>("Groups/GetGroup", request).positions().at(0);
+    };
+    EXPECT_GT(position().high_watermark(), 2) << topic;
+    EXPECT_EQ(position().lag(), 0) << topic;
+    restored.Write(topic, {"c"});
+    EXPECT_EQ(position().lag(), 1) << topic;
+    EXPECT_THAT(position().caveats(), testing::IsEmpty()) << topic;
+  }
 }
 
 TEST_F(RestoredMirror, StopsIfTheSourceHasDeletedWhatFollows) {
