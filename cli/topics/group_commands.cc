@@ -215,7 +215,7 @@ void AddGroupCommands(CLI::App& app, Invocation& invocation) {
   };
   CLI::App* describe =
       add("describe", "Show a group's state, members, offsets and lag",
-          "LAG is in offsets, over all partitions of the topics that the group reads.\n"
+          "LAG is the number of records that the group will still get.\n"
           "It counts from LOG_START where that is higher, or where nothing is committed.\n"
           "Examples:\n  weir group describe billing\n  weir group describe billing --watch",
           Describe);

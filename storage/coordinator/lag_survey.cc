@@ -34,7 +34,7 @@ host::Task<metrics::LagSurvey> CountRecords(Peers* peers, metrics::LogRanges ran
     partition::PutId(reader.partition, added);
     added->set_first_offset(span->first.value());
     added->set_end_offset(span->end.value());
-    added->set_includes_aborted(reader.gets_aborted_records);
+    added->set_includes_aborted(reader.isolation == metrics::Isolation::kUncommitted);
   }
   const auto responses =
       co_await peers->AskEach(node::v1::Coordination::kCountRecords, std::move(requests), timeout);
@@ -42,8 +42,7 @@ host::Task<metrics::LagSurvey> CountRecords(Peers* peers, metrics::LogRanges ran
     if (!response || response->counts_size() != std::ssize(asked[leader])) continue;
     auto reader = asked[leader].begin();
     for (const node::v1::CountRecordsResponse::Count& count : response->counts()) {
-      using enum metrics::Lag::Doubt;
-      survey.counts[*reader++] = {count.records(), count.is_exact() ? kNone : kUncounted};
+      survey.counts[*reader++] = count;
     }
   }
   co_return survey;

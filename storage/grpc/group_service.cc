@@ -57,14 +57,14 @@ struct GroupPositions {
   std::map<TopicPartition, coordinator::share::Progress> progress;
   // The topics that it has subscribed to without committing.
   std::set<std::string> subscribed = {};
-  bool gets_aborted_records = false;
+  metrics::Isolation isolation = metrics::Isolation::kUnknown;
 
   metrics::Reader ReaderOf(const metadata::Image& image, const TopicPartition& partition) const {
     const auto shared = progress.find(partition);
     const auto offset = committed.find(partition);
     Offset next(offset == committed.end() ? kUnknown : offset->second);
     if (shared != progress.end()) next = shared->second.frontier;
-    return {partition.IdIn(image).value_or(PartitionId()), next, gets_aborted_records};
+    return {partition.IdIn(image).value_or(PartitionId()), next, isolation};
   }
 
   template <class Partitions>
@@ -116,8 +116,9 @@ host::Task<Answer<GroupPositions>> FetchPositions(Coordination with, std::string
     }
     co_return positions;
   }
-  positions.gets_aborted_records =
-      !metadata::ShareGroupConfigOf(with.desk->image(), id).reads_committed;
+  positions.isolation = metadata::ShareGroupConfigOf(with.desk->image(), id).reads_committed
+                            ? metrics::Isolation::kCommitted
+                            : metrics::Isolation::kUncommitted;
   const auto described = co_await Ask(with, id, coordinator::share::DescribeOffsets{});
   if (!described) co_return std::unexpected(described.error());
   for (const auto& [partition, progress, leader_epoch] : *described) {

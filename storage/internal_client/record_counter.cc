@@ -39,13 +39,22 @@ struct Tally {
   Offset until;
   int64_t records = 0;
   bool is_exact = true;
+  bool has_aborted = false;
 
   void Add(const partition::FetchOutcome& fetched, Offset end) {
-    records::BatchRun batches(Join(partition::WithoutAborted(fetched.records, fetched.aborted)),
-                              records::BatchRun::Check::kHeaders);
-    while (const auto batch = batches.Next().value_or(std::nullopt)) AddBatch(batch->header, end);
+    Tally with_aborted = *this;
+    AddBatches(partition::WithoutAborted(fetched.records, fetched.aborted), end);
+    if (!has_aborted && !fetched.aborted.empty()) {
+      with_aborted.AddBatches(fetched.records, end);
+      has_aborted = with_aborted.records > records;
+    }
     until = std::clamp(fetched.gap_end.value_or(fetched.next), until, end);
     if (records == 0) empty_until = until;
+  }
+
+  void AddBatches(const Pieces& pieces, Offset end) {
+    records::BatchRun batches(Join(pieces), records::BatchRun::Check::kHeaders);
+    while (const auto batch = batches.Next().value_or(std::nullopt)) AddBatch(batch->header, end);
   }
 
   void AddBatch(const records::BatchHeader& header, Offset end) {
@@ -119,14 +128,19 @@ class RecordCounter {
                             (log->may_have_gaps && tally.empty_until < log->local_start);
     if (tally.records > 0 && tally.until <= end && is_settled) {
       count->set_records(tally.records + (end - tally.until));
+      count->set_has_aborted(tally.has_aborted);
       co_return;
     }
     if (tally.until > end || log->may_have_gaps) {
       const Offset resume = std::min(tally.empty_until, end);
-      tally = {log->leader_epoch, resume, resume};
+      tally = {.leader_epoch = log->leader_epoch,
+               .empty_until = resume,
+               .until = resume,
+               .has_aborted = tally.has_aborted};
     }
     tally = co_await Read(id, span->includes_aborted(), tally, end, deadline);
     count->set_records(tally.records + (end - tally.until));
+    count->set_has_aborted(tally.has_aborted);
     count->set_is_exact(tally.is_exact && tally.until == end);
     if (tallies_.size() >= kTalliesMax) tallies_.clear();
     tallies_[key] = tally;

@@ -111,7 +111,7 @@ void PutLag(Sheet& sheet, const std::string& id, const std::string& topic,
                   "The sum of the group's committed offsets over all partitions.",
                   committed.value(), theirs);
     }
-    const Lag measured = lags.LagOf({partition, committed});
+    const Lag measured = lags.LagOf({partition, committed, Isolation::kUnknown});
     const Labels our_labels = WithPartition(ours, partition.index, detail);
     if (!measured.kind().empty()) {
       sheet.Caveat("weir_group_lag_records", measured.kind(), our_labels);
@@ -181,7 +181,8 @@ std::set<Reader> ReadersOfGroups(const NodeReading& node) {
   for (const ShardReading& shard : node.shards) {
     for (const group::State& state : shard.groups) {
       for (const auto& [id, positions] : PositionsIn(state, node.standing.image)) {
-        for (const auto& [partition, committed] : positions) readers.insert({partition, committed});
+        for (const auto& [partition, committed] : positions)
+          readers.insert({partition, committed, Isolation::kUnknown});
       }
     }
   }

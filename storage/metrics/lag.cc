@@ -10,7 +10,8 @@ namespace {
 LagSurvey::Span ReadableSpan(const Reader& reader, const LogRange& range) {
   const Offset first = std::clamp(reader.next, std::min(range.log_start, range.high_watermark),
                                   range.high_watermark);
-  const Offset limit = reader.gets_aborted_records ? Offset::Max() : range.last_stable_offset;
+  const Offset limit =
+      reader.isolation == Isolation::kUncommitted ? Offset::Max() : range.last_stable_offset;
   return {first, std::clamp(limit, first, range.high_watermark)};
 }
 
@@ -35,6 +36,8 @@ std::string_view Lag::kind() const {
     case Doubt::kOpenTransaction:
     case Doubt::kNoCommit:
       return api::kUpperBound;
+    case Doubt::kAborted:
+      return api::kPartial;
     case Doubt::kPastEnd:
       return api::kImpossible;
     case Doubt::kNoLeader:
@@ -50,6 +53,8 @@ std::string_view Lag::reason() const {
       break;
     case Doubt::kUncounted:
       return "It counts offsets, some of which may be transaction markers, aborted or deleted.";
+    case Doubt::kAborted:
+      return "It leaves out aborted records, which a consumer with read_uncommitted also gets.";
     case Doubt::kOpenTransaction:
       return "An open transaction holds back readers of committed records, and may still abort.";
     case Doubt::kNoCommit:
@@ -79,15 +84,23 @@ Lag LagSurvey::LagOf(const Reader& reader) const {
   if (reader.next > range.high_watermark) return {0, Lag::Doubt::kPastEnd};
   const Span span = ReadableSpan(reader, range);
   Lag lag{span.end - span.first};
+  bool may_get_aborted = false;
   if (SpanToCount(reader)) {
-    const auto counted = counts.find(reader);
-    lag = counted != counts.end() ? counted->second : Lag{lag.records, Lag::Doubt::kUncounted};
+    lag.doubt = Lag::Doubt::kUncounted;
+    if (const auto counted = counts.find(reader); counted != counts.end()) {
+      lag.records = counted->second.records();
+      if (counted->second.is_exact()) lag.doubt = Lag::Doubt::kNone;
+      may_get_aborted = counted->second.has_aborted() && reader.isolation == Isolation::kUnknown;
+    }
   }
   if (span.end < range.high_watermark) {
     lag = {lag.records + (range.high_watermark - span.end), Lag::Doubt::kOpenTransaction};
   }
   if (reader.next < Offset(0) && lag.records > 0) lag.doubt = Lag::Doubt::kNoCommit;
-  return lag;
+  if (!may_get_aborted) return lag;
+  if (lag.doubt == Lag::Doubt::kNone) return {lag.records, Lag::Doubt::kAborted};
+  // An upper bound must hold at both isolation levels.
+  return {range.high_watermark - span.first, lag.doubt};
 }
 
 Lag LagSurvey::DepthOf(const Reader& frontier, Offset start, int64_t unfinished_count) const {

@@ -30,12 +30,14 @@ using LogRanges = std::map<PartitionId, LogRange>;
 // Of the partition at `index` in the request. Nothing: its leader did not tell.
 std::optional<LogRange> RangeIn(const node::v1::FindOffsetsResponse& response, int index);
 
+// The cluster knows the isolation level of a queue and of a route, but not that of a group.
+enum class Isolation : uint8_t { kCommitted, kUncommitted, kUnknown };
+
 struct Reader {
   PartitionId partition;
   // Negative for a group that has not committed.
   Offset next;
-  // A group's isolation level is not known to the cluster, so only a queue can say this.
-  bool gets_aborted_records = false;
+  Isolation isolation = Isolation::kCommitted;
   auto operator<=>(const Reader&) const = default;
 };
 
@@ -44,6 +46,7 @@ struct Lag {
   enum class Doubt : uint8_t {
     kNone,
     kUncounted,
+    kAborted,
     kOpenTransaction,
     kNoCommit,
     kPastEnd,
@@ -83,7 +86,7 @@ struct LagSurvey {
 
   LogRanges ranges = {};
   // The records in each reader's SpanToCount.
-  std::map<Reader, Lag> counts = {};
+  std::map<Reader, node::v1::CountRecordsResponse::Count> counts = {};
 };
 
 }  // namespace weir::metrics

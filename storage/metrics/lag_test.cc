@@ -32,9 +32,23 @@ TEST(Lag, SaysWhyItIsNotExact) {
 TEST(Lag, AddsWhatAnOpenTransactionHoldsBackToWhatTheLeaderCounted) {
   LagSurvey survey = SurveyOf({Offset(0), Offset(50), Offset::Max(), Offset(40)});
   EXPECT_EQ(survey.SpanToCount(At(20)).value_or(LagSurvey::Span()).end, Offset(40));
-  survey.counts[At(20)] = {7};
+  survey.counts[At(20)].set_records(7);
   EXPECT_EQ(survey.LagOf(At(20)), (Lag{17, kOpenTransaction}));
   EXPECT_EQ(survey.LagOf(At(45)), (Lag{5, kOpenTransaction}));
+}
+
+TEST(Lag, OfAGroupSaysThatItLeavesOutAbortedRecordsAndItsUpperBoundIncludesThem) {
+  const auto lag = [](Isolation isolation, bool is_exact) {
+    const Reader reader{PartitionId(), Offset(20), isolation};
+    LagSurvey survey = SurveyOf({Offset(0), Offset(50)});
+    survey.counts[reader].set_records(7);
+    survey.counts[reader].set_is_exact(is_exact);
+    survey.counts[reader].set_has_aborted(true);
+    return survey.LagOf(reader);
+  };
+  EXPECT_EQ(lag(Isolation::kCommitted, true), Lag{7});
+  EXPECT_EQ(lag(Isolation::kUnknown, true), (Lag{7, kAborted}));
+  EXPECT_EQ(lag(Isolation::kUnknown, false), (Lag{30, kUncounted}));
 }
 
 TEST(Lag, OfAQueueIsABoundWhileSomeOfItsUnfinishedRecordsMayBeDeleted) {

@@ -67,7 +67,7 @@ class LagTest : public RoutingTest {
     }
   }
 
-  std::vector<Offset> DrainCommitted() {
+  std::vector<Offset> Drain(bool read_committed = true) {
     std::vector<Offset> offsets;
     bool has_ended = false;
     const auto collect = [&](PartitionIndex, const std::vector<client::ReadRecord>& records) {
@@ -75,7 +75,7 @@ class LagTest : public RoutingTest {
     };
     client::Consumer consumer(
         cluster_.client_process().host(), cluster_.routing(),
-        {.topic = "events", .until_end = true, .read_committed = true},
+        {.topic = "events", .until_end = true, .read_committed = read_committed},
         {.records = collect, .end = [&](const Answer<void>& how) { has_ended = how.has_value(); }});
     consumer.Start();
     EXPECT_TRUE(cluster_.world().RunUntil([&] { return has_ended; }, kPatience));
@@ -91,19 +91,28 @@ class LagTest : public RoutingTest {
                                            Named<api_v1::GetGroupRequest>("groups/billing"));
     return group.positions().empty() ? api_v1::Group::Position() : group.positions(0);
   }
-  // Returns how many of the figures were not exact.
+  // Returns how many of the figures were upper bounds.
   int CompareGroupAtEachOffset() {
-    const std::vector<Offset> drained = DrainCommitted();
-    int inexact = 0;
+    const std::vector<Offset> committed = Drain();
+    const std::vector<Offset> all = Drain(/*read_committed=*/false);
+    int bounds = 0;
     for (Offset at = Source().log_start(); at <= Source().high_watermark(); at = at + 1) {
       const api_v1::Group::Position position = GroupAt(at.value());
-      const int64_t left = drained.end() - std::ranges::lower_bound(drained, at);
-      const bool is_bound = api::HasCaveat(position, "lag", api::kUpperBound);
-      EXPECT_TRUE(is_bound ? position.lag() >= left : position.lag() == left)
-          << left << " are left: " << position.ShortDebugString();
-      inexact += position.caveats_size();
+      SCOPED_TRACE(position.ShortDebugString());
+      const int64_t least = committed.end() - std::ranges::lower_bound(committed, at);
+      const int64_t most = all.end() - std::ranges::lower_bound(all, at);
+      if (api::HasCaveat(position, "lag", api::kUpperBound)) {
+        EXPECT_GE(position.lag(), most);
+        ++bounds;
+      } else {
+        EXPECT_EQ(position.lag(), least);
+        // The leader does not read again whether compaction has removed the aborted records.
+        if (most > least || !Source().log()->may_have_gaps()) {
+          EXPECT_EQ(api::HasCaveat(position, "lag", api::kPartial), most > least);
+        }
+      }
     }
-    return inexact;
+    return bounds;
   }
 
   // It accepts them, and returns their number.
@@ -150,13 +159,13 @@ TEST_P(SeededLagTest, OfAGroupIsExactAtEachOffset) {
 TEST_P(SeededLagTest, OfAGroupFollowsCompaction) {
   Configure("topics/events", {{"segment.ms", "1000"}});
   WriteHistory(random_);
-  const size_t before = DrainCommitted().size();
+  const size_t before = Drain().size();
   ASSERT_EQ(GroupAt(0).lag(), before);
   Configure("topics/events", {{"cleanup.policy", "compact"}, {"min.cleanable.dirty.ratio", "0"}});
   cluster_.world().RunFor(std::chrono::seconds(5));
   Write(0, 1);
   cluster_.world().RunFor(std::chrono::minutes(1));
-  const size_t after = DrainCommitted().size();
+  const size_t after = Drain().size();
   ASSERT_LT(after, before);
   EXPECT_EQ(GroupAt(0).lag(), after);
   CompareGroupAtEachOffset();
@@ -202,7 +211,7 @@ TEST_F(LagTest, IsZeroBeforeAnAbortedTransactionOfAnySize) {
   End(1, false);
   const api_v1::Group::Position position = GroupAt(1);
   EXPECT_EQ(position.lag(), 0);
-  EXPECT_EQ(position.caveats_size(), 0);
+  EXPECT_TRUE(api::HasCaveat(position, "lag", api::kPartial));
 }
 
 TEST_F(LagTest, IsAnUpperBoundFarBehindInALogWithTransactions) {

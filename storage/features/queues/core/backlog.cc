@@ -77,7 +77,8 @@ StoredQueue StoredQueueOf(const metadata::Image& image, const std::string& group
 
 metrics::Reader ReaderOf(const StoredQueue& queue, const StoredPartition& partition) {
   return {partition.id, partition.progress ? partition.progress->frontier : Offset(0),
-          queue.gets_aborted_records};
+          queue.gets_aborted_records ? metrics::Isolation::kUncommitted
+                                     : metrics::Isolation::kCommitted};
 }
 
 std::optional<Offset> OldestOffsetOf(const StoredQueue& queue, const StoredPartition& partition,
