@@ -179,7 +179,10 @@ host::Task<int> DeleteOffsets(Cluster& cluster, Common common, GroupOptions opti
       {"Delete these offsets?", Asks::kIfAttended});
   if (declined) co_return *declined;
   if (!deleted) co_return ComplainOf(options, deleted.error());
-  if (deleted->partitions().empty()) {
+  if (deleted->ends_subscription()) {
+    std::cerr << "weir: this ends the subscription of " << options.group << " to " << options.topic
+              << ", and with it the group's lag there\n";
+  } else if (deleted->partitions().empty()) {
     std::cerr << "weir: " << options.group << " has no committed offsets in these partitions of "
               << options.topic << '\n';
   }

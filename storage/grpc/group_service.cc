@@ -233,8 +233,10 @@ Answer<OffsetsOf> ChosenInTopic(const metadata::Image& image, const std::string&
 
 // The partitions that are to be moved, and where the group stands there.
 Answer<OffsetsOf> Chosen(const metadata::Image& image, const v1::SeekGroupRequest& request,
-                         const OffsetsOf& committed) {
+                         const GroupPositions& positions) {
+  const OffsetsOf& committed = positions.committed;
   std::set<std::string> topics(request.topics().begin(), request.topics().end());
+  if (topics.empty()) topics = positions.subscribed;
   for (const auto& [partition, offset] : committed) {
     if (request.topics().empty()) topics.insert(partition.topic);
   }
@@ -375,7 +377,7 @@ host::Task<Answer<v1::SeekGroupResponse>> Seek(Coordination with, v1::SeekGroupR
   const auto positions =
       co_await FetchPositions(with, id, described ? described->type : group::GroupType::kClassic);
   if (!positions) co_return std::unexpected(positions.error());
-  const auto before = Chosen(with.desk->image(), request, positions->committed);
+  const auto before = Chosen(with.desk->image(), request, *positions);
   if (!before) co_return std::unexpected(before.error());
   auto after = co_await Destinations(with, request, *before);
   if (!after) co_return std::unexpected(after.error());
@@ -491,7 +493,11 @@ host::Task<Answer<v1::DeleteGroupOffsetsResponse>> DeleteGroupOffsets(
     deleted->set_committed(offset);
     plan->Bind(PlaceOf(partition), 0);
   }
-  BindTopic(with.desk->image(), request.topic(), *plan);
+  const metadata::Image& image = with.desk->image();
+  response.set_ends_subscription(positions->subscribed.contains(request.topic()) &&
+                                 std::ssize(*chosen) ==
+                                     image.PartitionCount(*image.topic_ids.Find(request.topic())));
+  BindTopic(image, request.topic(), *plan);
   AddOffsetDeletion({AsText(id)}, request.topic(), response.partitions_size(), *plan);
   const auto effect = plan->Settle();
   if (!effect) co_return std::unexpected(effect.error());

@@ -6,6 +6,7 @@
 #include "common/records/batch_builder.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/restore.pb.h"
+#include "storage/kafka/schema/consumer_group_heartbeat.h"
 #include "tests/cluster/security_admin.h"
 #include "tests/mirroring/mirror_fixture.h"
 #include "tests/sim/sim_bucket.h"
@@ -44,6 +45,20 @@ class RestoredMirror : public MirrorTest {
   static void Resume(Region& region) {
     region.Call<v1::ResumeMirrorResponse>("Mirrors/ResumeMirror",
                                           Named<v1::ResumeMirrorRequest>(kMirror));
+  }
+  static void JoinAndLeave(Region& region, const std::string& group, const std::string& topic) {
+    kafka::ConsumerGroupHeartbeatRequest join{
+        .group_id = group, .member_id = topic, .rebalance_timeout_ms = 60'000};
+    join.subscribed_topic_names = {{topic}};
+    join.topic_partitions.emplace();
+    const kafka::ConsumerGroupHeartbeatRequest leave{
+        .group_id = group, .member_id = topic, .member_epoch = -1};
+    for (const auto& request : {join, leave}) {
+      EXPECT_TRUE(region
+                      .Run(region.agent().Insist<kafka::ConsumerGroupHeartbeatApi>({.name = group},
+                                                                                   request, 1))
+                      .ok());
+    }
   }
   bool Stops(Region& region, Cause cause) {
     return Eventually([&] {
@@ -105,6 +120,7 @@ TEST_F(RestoredMirror, LeavesNoLagAfterARestoreOrAPromotion) {
   lost_.CreateTopic("own", 1, {{"remote.storage.enable", "true"}});
   lost_.Write("own", {"a", "b"});
   lost_.Commit("own-reader", "own", {2});
+  const auto open = lost_.Begin("open", "own", {"aborted by the restore"});
   east_.Write(kOrders, {"a", "b"});
   east_.Commit("billing", kOrders, {2});
   MirrorAndBackUp();
@@ -120,11 +136,33 @@ TEST_F(RestoredMirror, LeavesNoLagAfterARestoreOrAPromotion) {
       return restored.Call<v1::Group>("Groups/GetGroup", request).positions().at(0);
     };
     EXPECT_GT(position().high_watermark(), 2) << topic;
-    EXPECT_EQ(position().lag(), 0) << topic;
+    EXPECT_EQ(position().lag(), 0) << position().ShortDebugString();
     restored.Write(topic, {"c"});
     EXPECT_EQ(position().lag(), 1) << topic;
     EXPECT_THAT(position().caveats(), testing::IsEmpty()) << topic;
   }
+}
+
+TEST_F(RestoredMirror, KeepsTheLastSubscriptionOfAGroupThatNeverCommitted) {
+  for (const std::string topic : {"earlier", "last"}) {
+    lost_.CreateTopic(topic, 2, {{"remote.storage.enable", "true"}});
+    lost_.Write(topic, {"a", "b"});
+    JoinAndLeave(lost_, "crashed", topic);
+  }
+  auto one_partition = Named<v1::DeleteGroupOffsetsRequest>("groups/crashed");
+  one_partition.set_topic("last");
+  one_partition.add_partitions(1);
+  EXPECT_FALSE(
+      lost_.Call<v1::DeleteGroupOffsetsResponse>("Groups/DeleteGroupOffsets", one_partition)
+          .ends_subscription());
+  MirrorAndBackUp();
+  Region& restored = LoseAndRestore();
+  RunFor(seconds(2));
+  const auto group =
+      restored.Call<v1::Group>("Groups/GetGroup", Named<v1::GetGroupRequest>("groups/crashed"));
+  ASSERT_EQ(group.positions_size(), 2);
+  EXPECT_EQ(group.positions(0).topic(), "last");
+  EXPECT_EQ(group.positions(0).lag(), 2);
 }
 
 TEST_F(RestoredMirror, StopsIfTheSourceHasDeletedWhatFollows) {

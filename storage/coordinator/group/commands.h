@@ -99,6 +99,8 @@ struct Commit {
   bool knows_member_epochs = true;
   // The commit is checked as a whole. Nothing is written, and there are no verdicts.
   bool validate_only = false;
+  // A restore brings back the topics that the group has subscribed to without committing.
+  std::set<std::string> subscriptions = {};
 };
 
 // The verdicts are those of CheckCopy. NON_EMPTY_GROUP: the group has members.

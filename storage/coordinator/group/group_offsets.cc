@@ -10,6 +10,10 @@
 namespace weir::coordinator::group {
 namespace {
 
+// The records must fit into the batch of a rebalance.
+constexpr size_t kSubscriptionBytesMax = 256 << 10;
+constexpr size_t kSubscriptionRecordBytes = 80;
+
 WallTime ExpiryOf(WallTime committed_at, int64_t retention_ms) {
   const int64_t from_ms = std::max<int64_t>(committed_at.ms, 0);
   return {from_ms + std::clamp<int64_t>(retention_ms, 0, INT64_MAX - from_ms)};
@@ -34,6 +38,7 @@ Verdicts GroupOffsets::Write(const Commit& commit) {
       verdicts.push_back(ErrorCode::kNone);
     }
   }
+  RememberSubscriptions(commit.subscriptions);
   return verdicts;
 }
 
@@ -90,22 +95,35 @@ Verdicts GroupOffsets::Copy(const MirroredOffsets& copy) {
   return verdicts;
 }
 
-void GroupOffsets::RememberSubscriptions(const std::set<std::string>& topics) {
-  // The records must fit into the batch of a rebalance. A later rebalance writes the rest.
-  constexpr size_t kBytesMax = 256 << 10;
-  constexpr size_t kRecordBytes = 80;
+// A group that only loses a topic keeps that subscription, because its reader may have crashed.
+void GroupOffsets::Subscribe(const std::set<std::string>& topics) {
+  if (!RememberSubscriptions(topics)) return;
+  // The others expire.
+  size_t left =
+      kSubscriptionBytesMax / (group_.size() + metadata::kTopicNameMax + kSubscriptionRecordBytes);
+  const Offsets offsets = committed();
+  for (const auto& [key, offset] : offsets) {
+    if (key.index != kSubscriptionIndex || topics.contains(key.topic)) continue;
+    turn_.Write(OffsetRecord(group_, key, nullptr));
+    if (--left == 0) return;
+  }
+}
+
+bool GroupOffsets::RememberSubscriptions(const std::set<std::string>& topics) {
   std::vector<Record> records;
   size_t bytes = 0;
   for (const std::string& topic : topics) {
     const TopicId* id = turn_.image.topic_ids.Find(topic);
     const TopicPartition key{topic, kSubscriptionIndex};
     if (id == nullptr || At(committed(), key).topic == *id || HasOffsetIn(topic)) continue;
-    bytes += group_.size() + topic.size() + kRecordBytes;
-    if (bytes > kBytesMax) break;
+    bytes += group_.size() + topic.size() + kSubscriptionRecordBytes;
+    // A later rebalance writes the rest.
+    if (bytes > kSubscriptionBytesMax) break;
     const Committed subscription{.at = turn_.wall, .topic = *id};
     records.push_back(OffsetRecord(group_, key, &subscription));
   }
   for (Record& record : records) turn_.Write(std::move(record));
+  return !records.empty();
 }
 
 std::vector<FetchedOffset> GroupOffsets::Read(const FetchOffsets& fetch) {
@@ -138,6 +156,11 @@ std::vector<FetchedOffset> GroupOffsets::Read(const FetchOffsets& fetch) {
 
 Verdicts GroupOffsets::Erase(const DeleteOffsets& erase, const std::set<std::string>& subscribed) {
   std::set<TopicPartition> left = All();
+  const auto erase_key = [&](const TopicPartition& key) {
+    if (!erase.validate_only && left.erase(key) > 0)
+      turn_.Write(OffsetRecord(group_, key, nullptr));
+  };
+  std::map<std::string, std::set<int32_t>> named;
   Verdicts verdicts;
   for (const TopicPartition& partition : erase.partitions) {
     if (!partition.IdIn(turn_.image)) {
@@ -145,13 +168,14 @@ Verdicts GroupOffsets::Erase(const DeleteOffsets& erase, const std::set<std::str
     } else if (subscribed.contains(partition.topic)) {
       verdicts.push_back(ErrorCode::kGroupSubscribedToTopic);
     } else {
-      for (const TopicPartition& key : {partition, {partition.topic, kSubscriptionIndex}}) {
-        if (!erase.validate_only && left.erase(key) > 0) {
-          turn_.Write(OffsetRecord(group_, key, nullptr));
-        }
-      }
+      erase_key(partition);
+      named[partition.topic].insert(partition.index);
       verdicts.push_back(ErrorCode::kNone);
     }
+  }
+  for (const auto& [topic, indexes] : named) {
+    const int32_t count = turn_.image.PartitionCount(*turn_.image.topic_ids.Find(topic));
+    if (std::ssize(indexes) == count) erase_key({topic, kSubscriptionIndex});
   }
   return verdicts;
 }

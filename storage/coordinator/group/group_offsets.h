@@ -17,8 +17,9 @@ class GroupOffsets {
 
   Verdicts Write(const Commit& commit);
   Verdicts Copy(const MirroredOffsets& copy);
-  // For those of `topics` in which the group has no offset.
-  void RememberSubscriptions(const std::set<std::string>& topics);
+  // Stores a subscription to those of `topics` in which the group has no offset. If one of them is
+  // new, the group has moved on, and its other subscriptions are deleted.
+  void Subscribe(const std::set<std::string>& topics);
   std::vector<FetchedOffset> Read(const FetchOffsets& fetch);
   Verdicts Erase(const DeleteOffsets& erase, const std::set<std::string>& subscribed);
   void EraseAll();
@@ -29,6 +30,8 @@ class GroupOffsets {
   bool empty() { return committed().empty() && Pending().empty(); }
 
  private:
+  // Returns whether any was new.
+  bool RememberSubscriptions(const std::set<std::string>& topics);
   const Offsets& committed() { return At(turn_.state().offsets, group_); }
   std::set<TopicPartition> Pending();
   std::set<TopicPartition> All();

@@ -166,7 +166,7 @@ void Groups::Decide(Turn& turn, const std::string& id, Ticket ticket, const Comm
   auto taken = std::visit([&](const auto& what) { return this->Run(at, what); }, command);
   if (taken && epochs && *epochs != EpochsOf(turn.state(), id)) {
     const auto topics = SubscribedTopics(turn, at.group);
-    if (topics) GroupOffsets(turn, id).RememberSubscriptions(*topics);
+    if (topics) GroupOffsets(turn, id).Subscribe(*topics);
   }
   if (!taken) turn.Reply(ticket, std::unexpected(std::move(taken.error())));
   if (!IsIdle(at.group) || std::holds_alternative<share::ShareGroup>(at.group) ||

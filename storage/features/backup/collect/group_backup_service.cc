@@ -89,6 +89,7 @@ void ImportOffsets(coordinator::Coordinators* coordinators, const host::Caller& 
     edge::RespondWith(respond, ImportResponseOf(verdicts));
   };
   if (!group.is_share_group()) {
+    commit->subscriptions.insert(group.read_topics().begin(), group.read_topics().end());
     return coordinators->Ask(group.group_id(), *std::move(commit), std::move(done));
   }
   coordinator::share::AlterOffsets alter;

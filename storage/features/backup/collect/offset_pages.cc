@@ -117,12 +117,15 @@ void AddConsumerGroups(const coordinator::group::OffsetsByGroup& groups,
                                     : offsets.begin();
     for (; at != offsets.end(); ++at) {
       const auto& [name, committed] = *at;
-      if (name.index == coordinator::group::kSubscriptionIndex) continue;
       if (page.is_full()) return page.EndBefore(id, false, name.topic, name.index);
       // Its own topic id counts even where the image has a later topic of that name.
       const TopicId* topic =
           committed.topic.is_nil() ? image.topic_ids.Find(name.topic) : &committed.topic;
       if (topic == nullptr) continue;
+      if (name.index == coordinator::group::kSubscriptionIndex) {
+        if (image.topics.Contains(*topic)) page.AddTopic({id, false, false}, name.topic);
+        continue;
+      }
       const bool never_expires = committed.expires_at == WallTime{INT64_MAX};
       page.Add({id, false, never_expires}, {*topic, PartitionIndex(name.index)}, committed.offset,
                committed.metadata, committed.mirrored_at.has_value(), committed.leader_epoch);

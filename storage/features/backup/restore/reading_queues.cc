@@ -29,6 +29,7 @@ host::Task<ReadingQueues> FindQueuesAt(TaskScope& scope, storage::InternalClient
     found.is_complete = page.has_value();
     if (!page) co_return found;
     for (const node::v1::GroupOffsets& group : page->groups()) {
+      if (!group.is_share_group()) continue;
       if (std::ranges::count(group.read_topics(), topic) > 0) found.names.insert(group.group_id());
     }
     if (!page->has_next()) co_return found;
