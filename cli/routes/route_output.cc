@@ -102,11 +102,11 @@ void PrintRoute(const Common& common, const admin::GetRouteResponse& response) {
                 {"owner", route.owner()},
                 {"created", FormatMoment({route.create_time_ms()})},
                 {"lag", LagOf(route)},
-                {"matched", route.counts().matched()},
-                {"unmatched", route.counts().unmatched()},
-                {"invalid", route.counts().invalid()},
-                {"rejected", route.counts().rejected()},
-                {"expired", route.counts().expired()}};
+                {"matched", FigureOf(route, "counts", route.counts().matched())},
+                {"unmatched", FigureOf(route, "counts", route.counts().unmatched())},
+                {"invalid", FigureOf(route, "counts", route.counts().invalid())},
+                {"rejected", FigureOf(route, "counts", route.counts().rejected())},
+                {"expired", FigureOf(route, "counts", route.counts().expired())}};
   if (common.for_programs()) {
     sheet["rules"] = rules.ToJson();
     sheet["partitions"] = partitions.ToJson();

@@ -295,6 +295,11 @@ std::vector<RouteReading> ShardRoutes::Readings() const {
     if (const auto& obstacle = entry->status.obstacle) {
       reading.stuck_for = shard_.host.clock.Now() - obstacle->since;
     }
+    // No node has a router for a partition without a leader.
+    image().ForEachPartition(entry->source,
+                             [&](const PartitionId&, const metadata::Partition& each) {
+                               reading.has_unknown_position |= each.leader == kNoNode;
+                             });
     for (const auto& [id, router] : entry->routers) {
       const node::v1::RouteProgress each = router.Progress();
       if (each.position() >= 0) reading.readers.push_back({id, Offset(each.position())});

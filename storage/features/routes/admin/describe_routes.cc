@@ -58,6 +58,10 @@ void AddProgress(const std::vector<route::MeasuredProgress>& partitions, v1::Rou
     route.set_lag(route.lag() + std::max<int64_t>(lag.records, 0));
     metrics::AddCaveatOf(lag, "lag", route);
     AddCounts(each.counts(), counts);
+    if (each.position() < 0) {
+      api::AddCaveat(route, "counts", api::kPartial,
+                     "It leaves out the partitions whose leader is unavailable.");
+    }
     if (!lag.is_known()) route.set_unknown_partition_count(route.unknown_partition_count() + 1);
     MarkStuck(each.stuck_reason(), each.next_step(), route);
   }

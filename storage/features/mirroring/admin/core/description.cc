@@ -142,6 +142,19 @@ void MarkUnknownLag(const MirroredTopic& topic, const MirrorProblem* written, Me
   }
 }
 
+void MarkLeftOutTopics(const google::protobuf::RepeatedPtrField<MirrorProblem>& problems,
+                       const TopicsByName& copied, admin::v1::Mirror& mirror) {
+  for (const MirrorProblem& each : problems) {
+    const bool is_left_out = each.cause() == Causes::CAUSE_SOURCE_WRITTEN ||
+                             (each.cause() == Causes::CAUSE_NOT_COPIED && !each.topic().empty() &&
+                              !copied.contains(each.topic()));
+    if (is_left_out) {
+      api::AddCaveat(mirror, "lag", api::kPartial,
+                     "It leaves out a topic that is not being copied.");
+    }
+  }
+}
+
 // Keeps one problem for each cause and topic, with those first that need an operator.
 class ProblemList {
  public:
@@ -236,7 +249,8 @@ admin::v1::GetMirrorResponse DescribeMirror(const metadata::Image& image,
     for (const auto& each : observed.sync->promotions())
       waits[each.topic_id()] = each.waiting_for();
   }
-  for (const auto& [name, id] : MirroredTopicsOf(image, mirror.name)) {
+  const TopicsByName topics = MirroredTopicsOf(image, mirror.name);
+  for (const auto& [name, id] : topics) {
     const MirroredTopic& stored = *image.mirrored_topics.Find(id);
     MirrorTopic& sum = *response.add_topics();
     sum.set_topic(name);
@@ -255,6 +269,7 @@ admin::v1::GetMirrorResponse DescribeMirror(const metadata::Image& image,
     AddTo(whole, sum, stored.is_read_only());
     MarkUnknownLag(stored, written[name], sum);
   }
+  if (observed.sync) MarkLeftOutTopics(observed.sync->problems(), topics, whole);
   HideUnfoundedZero(whole);
   problems.PutInto(whole);
   if (mirror.is_paused) whole.set_state(admin::v1::Mirror::STATE_PAUSED);
