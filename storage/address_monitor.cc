@@ -15,8 +15,9 @@ namespace {
 constexpr Duration kAddressGracePeriod = std::chrono::seconds(15);
 constexpr Duration kProbeIntervalInDoubt = std::chrono::seconds(3);
 // A probe counts as a connection, and with TLS as a login in the audit log.
-constexpr Duration kProbeIntervalSettled = std::chrono::minutes(5);
+constexpr Duration kProbeIntervalSettled = std::chrono::seconds(10);
 constexpr size_t kProbeErrorBytesMax = 200;
+constexpr size_t kProbeFailuresMax = 16;
 
 }  // namespace
 
@@ -41,8 +42,12 @@ void AddressMonitor::Probe() {
 
 void AddressMonitor::Judge(const Result<void>& found, bool has_arrivals) {
   const Instant now = host_.clock.Now();
-  // The clients from before the first failure say nothing about the address as it is now.
-  has_client_ = !found && failing_since_.has_value() && (has_client_ || has_arrivals);
+  // The clients from before a new kind of failure say nothing about the address as it is now.
+  if (found) failures_.clear();
+  const bool is_new_failure = !found && failures_.size() < kProbeFailuresMax &&
+                              failures_.insert(found.error().message).second;
+  has_client_ = !found && !is_new_failure && (has_client_ || has_arrivals);
+  has_worked_ = has_worked_ || found.has_value();
   const Instant since = failing_since_.value_or(now);
   failing_since_ = found ? std::nullopt : std::optional(since);
   const bool is_in_doubt = !found && !has_client_;
@@ -70,6 +75,7 @@ void AddressMonitor::Judge(const Result<void>& found, bool has_arrivals) {
 // A loopback address may be a published port on a container's host. That cannot lead to a listener
 // which is itself bound to loopback. At any other address, clients meet the same wrong broker.
 bool AddressMonitor::IsConclusive(const Error& error) const {
+  if (has_worked_) return true;
   if (!host::IsLoopback(host::HostOf(advertised_))) return error.kind == Error::Kind::kNotFound;
   return host::IsLoopback(host::HostOf(bound_.endpoint));
 }

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/base/callback.h"
@@ -43,8 +44,12 @@ class AddressMonitor {
   const Hooks hooks_;
   // Nothing while the probes succeed.
   std::optional<Instant> failing_since_;
-  // A client has arrived since the probes began to fail.
+  // The different errors since then.
+  std::set<std::string> failures_;
+  // A client has arrived since the last of them first appeared.
   bool has_client_ = false;
+  // Once a probe has succeeded, address translation does not excuse a failure.
+  bool has_worked_ = false;
   bool is_reported_ = false;
   host::DeadlineTimer timer_;
   Lifetime lifetime_;

@@ -64,12 +64,14 @@ TEST_F(AdvertisedAddress, IsUnreachableIfItLeadsToAnotherNode) {
   EXPECT_EQ(VerdictAfter(20), "unreachable");
 }
 
-TEST_F(AdvertisedAddress, IsVerifiedForGoodByOneClient) {
+TEST_F(AdvertisedAddress, IsVerifiedByOneClientUntilTheProbeFailsInAnotherWay) {
   Monitor("0.0.0.0:9092", "192.0.2.1:30001");
   EXPECT_EQ(VerdictAfter(20), "unverified");
   has_arrivals_ = true;
   EXPECT_EQ(VerdictAfter(4), "fine");
   EXPECT_EQ(VerdictAfter(3600), "fine");
+  found_ = Fail(Error::Kind::kUnavailable, "no route to host");
+  EXPECT_EQ(VerdictAfter(15), "unverified");
 }
 
 TEST_F(AdvertisedAddress, ThatStopsWorkingIsNotExcusedByEarlierClients) {
@@ -78,7 +80,7 @@ TEST_F(AdvertisedAddress, ThatStopsWorkingIsNotExcusedByEarlierClients) {
   EXPECT_EQ(VerdictAfter(20), "fine");
   has_arrivals_ = true;
   found_ = refused;
-  EXPECT_EQ(VerdictAfter(300), "unverified");
+  EXPECT_EQ(VerdictAfter(30), "unreachable");
 }
 
 }  // namespace

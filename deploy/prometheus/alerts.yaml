@@ -76,7 +76,7 @@ groups:
           runbook: docs/operations/alerts.md#weirquorumunstable
 
       - alert: WeirNeedsAttention
-        expr: max by (namespace, reason) (weir_cluster_findings{reason!~"unauthenticated_listener|address_unverified"}) > 0
+        expr: max by (namespace, reason) (weir_cluster_findings{reason!="unauthenticated_listener"}) > 0
         for: 30m
         labels: {severity: warning}
         annotations:

@@ -110,7 +110,6 @@ tests:
     input_series:
       - {series: 'weir_cluster_findings{reason="drain_stuck"}', values: 1x9 stale _x9 1x60}
       - {series: 'weir_cluster_findings{reason="unauthenticated_listener"}', values: 1x80}
-      - {series: 'weir_cluster_findings{reason="address_unverified"}', values: 1x80}
     alert_rule_test:
       - {alertname: WeirNeedsAttention, eval_time: 49m, exp_alerts: []}
     promql_expr_test:

@@ -115,7 +115,8 @@ void Proxy::Respond(uint64_t id, const Bytes& response) {
   if (const auto corrupt = corruptions_.find(key); corrupt != corruptions_.end()) {
     corrupt->second(frame);
   }
-  response_bytes_ += frame.size();
+  // The source's own nodes ask for the versions to check their advertised addresses.
+  if (asked.api->name != "ApiVersions") response_bytes_ += frame.size();
   connection.delayed.push_back(Bytes::FromString(std::move(frame)));
   host_.strand.RunAt(host_.clock.Now() + delay_, [weak = std::weak_ptr(connections_.at(id))] {
     const auto open = weak.lock();

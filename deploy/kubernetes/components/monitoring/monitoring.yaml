@@ -90,7 +90,7 @@ spec:
       annotations:
         runbook: docs/operations/alerts.md#weirneedsattention
         summary: weir cluster health has found {{ $labels.reason }} for half an hour.
-      expr: max by (namespace, reason) (weir_cluster_findings{reason!~"unauthenticated_listener|address_unverified"})
+      expr: max by (namespace, reason) (weir_cluster_findings{reason!="unauthenticated_listener"})
         > 0
       for: 30m
       labels:
