@@ -342,6 +342,15 @@ class Records(ConsoleCase):
         browser.see("Exported 0 records, which are not all. It was stopped.")
         self.assertEqual(len(self.downloaded("stopped.incomplete.csv").splitlines()), 1)
 
+    def test_a_search_says_what_was_deleted_ahead_of_it(self) -> None:
+        topic = self.topic("overtaken")
+        self.cluster.sh(f"seq 10 | weir produce {topic}")
+        search = {"name": f"topics/{topic}", "start": "START_OLDEST", "page_size": 2}
+        token = self.api("Records/SearchRecords", search)["next_page_token"]
+        self.cluster.sh(f"weir topic trim {topic} --before 5 --yes")
+        (skipped,) = self.api("Records/SearchRecords", search | {"page_token": token})["skipped"]
+        self.assertEqual(skipped["message"], "offsets 2 to 4: they were deleted during the search")
+
     def test_a_record_is_produced_again_byte_for_byte(self) -> None:
         topic = self.topic("again")
         header = {"key": encoded("trace"), "value": encoded(b"\0\xfe")}

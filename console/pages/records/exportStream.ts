@@ -78,8 +78,8 @@ function withPage(old: ExportProgress, page: SearchRecordsResponse): ExportProgr
 function exportRequest(request: SearchRequest, extension: Extension): SearchRequest {
   return {
     ...request,
-    // The oldest come first, because `weir produce` keeps the order.
-    start: request.start ?? (extension === "jsonl" ? "START_OLDEST" : undefined),
+    // Only a search in this order reports the records that it has missed.
+    start: request.start ?? "START_OLDEST",
     page_size: PAGE_SIZE,
     max_field_bytes: FIELD_BYTES[extension],
     ignore_new_records: true,

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "common/codec/payload.h"
 #include "common/edge/serve.h"
 #include "proto/node/leader_records.pb.h"
@@ -78,12 +79,28 @@ class LeaderScan {
     PartitionScan::Range range{offsets->log_start, search_.read_uncommitted()
                                                        ? offsets->high_watermark
                                                        : offsets->stable_end};
-    if (asked.has_end()) range.end = std::min(range.end, Offset(asked.end()));
+    const Offset end = asked.has_end() ? Offset(asked.end()) : offsets->high_watermark;
+    range.end = std::min(range.end, end);
     const Offset position = asked.has_position() ? Offset(asked.position()) : StartIn(range);
+    const bool is_oldest_first = !search::IsNewestFirst(search_);
+    if (is_oldest_first && asked.has_position() && position < std::min(range.start, end)) {
+      *response_.add_skipped() = storage::PartitionErrorOf(
+          asked.partition(), {ErrorCode::kOffsetOutOfRange,
+                              Concat("offsets ", position, " to ", std::min(range.start, end) - 1,
+                                     ": they were deleted during the search")});
+    }
     auto scan = std::make_unique<PartitionScan>(search_, filter_, asked.partition(), range,
                                                 position, budget_bytes);
     Answer<void> read = co_await ReadInto(scan, id);
     std::move(*scan).Finish(response_);
+    node::v1::ScannedPartition& scanned = *response_.mutable_partitions()->rbegin();
+    scanned.set_end(end.value());
+    if (is_oldest_first && search_.ignore_new_records() && scanned.reached_end() &&
+        range.end < end) {
+      co_return Refuse(
+          ErrorCode::kOffsetNotAvailable,
+          Concat("an open transaction holds back the records from offset ", range.end, " on"));
+    }
     co_return read;
   }
 

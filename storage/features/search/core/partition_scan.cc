@@ -87,7 +87,6 @@ PartitionScan::PartitionScan(const Search& search, const RecordFilter& filter, i
                                       : std::max(position, range.start)) {
   result_.set_partition(partition);
   result_.set_first_position(position_.value());
-  result_.set_end(range.end.value());
 }
 
 bool PartitionScan::is_at_end() const {
