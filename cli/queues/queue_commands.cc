@@ -10,6 +10,7 @@
 #include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/output/list_caveats.h"
 #include "cli/queues/commands.h"
 #include "cli/queues/queue_call.h"
 #include "proto/admin/queues.pb.h"
@@ -98,6 +99,7 @@ host::Task<int> ListQueues(Cluster& cluster, Common common) {
                each.backlog());
   }
   Print(common, queues.listing());
+  NoteCaveatsOf(*all);
   if (all->unavailable_coordinator_count() == 0) co_return kOk;
   co_return Complain(
       "queues may be missing, because a coordinator is unavailable; see: weir "

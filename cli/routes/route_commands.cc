@@ -9,6 +9,7 @@
 #include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/output/list_caveats.h"
 #include "cli/routes/commands.h"
 #include "cli/routes/route_output.h"
 #include "cli/routes/rule_arguments.h"
@@ -140,6 +141,7 @@ host::Task<int> ListRoutes(Cluster& cluster, Common common, RouteOptions) {
                                                                    admin::ListRoutesRequest());
   if (!all) co_return Complain(all.error());
   PrintRoutes(common, *all);
+  NoteCaveatsOf(*all);
   co_return kOk;
 }
 

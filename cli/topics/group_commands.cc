@@ -12,6 +12,7 @@
 #include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/output/list_caveats.h"
 #include "cli/topics/commands.h"
 #include "cli/words/moment.h"
 #include "proto/admin/coordinators.pb.h"
@@ -57,6 +58,7 @@ host::Task<int> List(Cluster& cluster, Common common) {
                  each.member_count(), each.coordinator()});
   }
   Print(common, listing);
+  NoteCaveatsOf(*all);
   co_return kOk;
 }
 

@@ -8,6 +8,7 @@
 #include "cli/command/consent.h"
 #include "cli/command/dry_run.h"
 #include "cli/command/pages.h"
+#include "cli/output/list_caveats.h"
 #include "cli/placement/partition_words.h"
 #include "cli/topics/commands.h"
 #include "cli/words/moment.h"
@@ -47,6 +48,7 @@ host::Task<int> List(Cluster& cluster, Common common) {
                  each.partitions_size(), each.coordinator()});
   }
   Print(common, listing);
+  NoteCaveatsOf(*all);
   co_return kOk;
 }
 

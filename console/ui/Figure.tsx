@@ -5,7 +5,7 @@ import type { Caveat } from "weir-api";
 
 import { count, duration } from "../text/format";
 import type { Integer } from "../text/format";
-import { Notice } from "./states";
+import { Empty, Notice } from "./states";
 
 interface WithCaveats {
   caveats: Caveat[];
@@ -55,4 +55,9 @@ export function Caveats({ of }: { of: WithCaveats[] }): JSX.Element | null {
   if (reasons.size === 0) return null;
   const lines: ReactNode[] = [...reasons].slice(0, 5).map((each) => <p key={each}>{each}</p>);
   return <Notice tone="neutral">{lines}</Notice>;
+}
+
+// For an empty list that has caveats, which must not claim that nothing exists.
+export function NoneVisible({ noun }: { noun: string }): JSX.Element {
+  return <Empty icon="lock" title={`No ${noun} that you may see`} />;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/access/grpc/rules/requirement.h"
+#include "common/api/caveats.h"
 #include "common/api/selection.h"
 #include "common/edge/serve.h"
 #include "storage/coordinator/redrive_group.h"
@@ -139,6 +140,7 @@ host::Task<Answer<Response>> List(Listing<Request, Response> listing, host::Call
     // In the mode that only logs, this records a caller who would see nothing.
     access::ListingFilter filter(*listing.access, caller, method, kDescribe, kOf.resource_type);
     for (const auto& item : *ItemsOf(*page)) filter.Shows(kOf.IdIn(item.name()));
+    if (const auto why = filter.WhyPartial()) api::AddCaveat(*page, "", api::kPartial, *why);
   }
   co_return page;
 }

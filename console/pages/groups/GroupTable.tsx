@@ -5,7 +5,7 @@ import type { GroupStatistics } from "weir-api";
 
 import { useQuery, useSteady } from "../../api/query";
 import { NONE, count, plural } from "../../text/format";
-import { Figure } from "../../ui/Figure";
+import { Caveats, Figure, NoneVisible } from "../../ui/Figure";
 import { Badge } from "../../ui/layout";
 import type { Tone } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
@@ -88,16 +88,26 @@ export function GroupTable({ filter, empty }: GroupTableProps): JSX.Element {
   const columns = COLUMNS.filter(({ title }) => !filter.topic || title !== "Topics");
   return (
     <Loaded query={groups}>
-      {({ groups: rows, total_size: total, unavailable_coordinator_count: unavailable }) => (
+      {({
+        groups: rows,
+        total_size: total,
+        unavailable_coordinator_count: unavailable,
+        caveats,
+      }) => (
         <>
           <MissingCoordinators noun="groups" unavailable={unavailable} />
+          {unavailable === 0 && <Caveats of={[{ caveats }]} />}
           <Table
             label="Consumer groups"
             columns={columns}
             rows={rows}
             rowKey={(row) => row.group}
             defaultSort="name"
-            empty={total === 0 && unavailable === 0 && empty}
+            empty={
+              total === 0 &&
+              unavailable === 0 &&
+              (caveats.length > 0 ? <NoneVisible noun="group" /> : empty)
+            }
           />
           <SkipPager total={total} noun="group" />
         </>

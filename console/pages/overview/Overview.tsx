@@ -120,13 +120,11 @@ function TopicCaveats({ topics }: ContentProps): JSX.Element {
 function Welcome(): JSX.Element | null {
   const session = useSession();
   if (session.read_only) return null;
-  // ACLs may hide the topics of others.
-  const hasAcls = session.authorization === "enforce";
   return (
     <section className="card welcome">
       <Icon name="topics" />
       <div>
-        <h2>{hasAcls ? "You have no topics yet" : "There are no topics yet"}</h2>
+        <h2>There are no topics yet</h2>
         <p className="muted">Create one, then produce and browse its records in the console.</p>
       </div>
       <a className="button primary" href={href(["topics"], { create: "1" })}>
@@ -149,7 +147,7 @@ function ClusterOverview({ onDenied }: { onDenied: (error: ApiError) => void }):
         <Notice tone="bad">The health of the cluster is unknown: {error.message}</Notice>
       )}
       {health && <Findings findings={health.findings} />}
-      {topics.data?.total_size === 0 && <Welcome />}
+      {topics.data?.total_size === 0 && topics.data.caveats.length === 0 && <Welcome />}
       <Stats>
         <NodeStat health={query} />
         <ContentStats topics={topics} health={query} />

@@ -7,6 +7,7 @@ import { fillPage } from "../../api/pages";
 import { useLoad, useSteady } from "../../api/query";
 import { count, idOf } from "../../text/format";
 import { Search } from "../../ui/controls";
+import { Caveats, NoneVisible } from "../../ui/Figure";
 import { Badge, Card, Page } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
@@ -57,7 +58,7 @@ function QueueList(): JSX.Element {
       const filled = await fillPage(page, PAGE_SIZE, async (paging) => {
         const listed = await call("Queues/ListQueues", { filter, ...paging }, signal);
         unavailable = Math.max(unavailable, listed.unavailable_coordinator_count);
-        return { items: listed.queues, next: listed.next_page_token };
+        return { items: listed.queues, next: listed.next_page_token, caveats: listed.caveats };
       });
       return { ...filled, unavailable };
     }),
@@ -69,15 +70,23 @@ function QueueList(): JSX.Element {
     >
       <Card flush filters={<Search label="Search queues" />}>
         <Loaded query={query}>
-          {({ items, next, unavailable }) => (
+          {({ items, caveats = [], next, unavailable }) => (
             <>
               <MissingCoordinators noun="queues" unavailable={unavailable} />
+              <Caveats of={[{ caveats }]} />
               <Table
                 label="Queues"
                 columns={COLUMNS}
                 rows={items}
                 rowKey={({ name }) => name}
-                empty={unavailable === 0 && <NoQueues isFiltered={search !== ""} />}
+                empty={
+                  unavailable === 0 &&
+                  (caveats.length > 0 ? (
+                    <NoneVisible noun="queue" />
+                  ) : (
+                    <NoQueues isFiltered={search !== ""} />
+                  ))
+                }
               />
               <Pager next={next} />
             </>

@@ -7,7 +7,7 @@ import { fillPage } from "../../api/pages";
 import { useLoad, useSteady } from "../../api/query";
 import { count, idOf } from "../../text/format";
 import { Search } from "../../ui/controls";
-import { Figure } from "../../ui/Figure";
+import { Caveats, Figure, NoneVisible } from "../../ui/Figure";
 import { Card, Page, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
@@ -49,21 +49,28 @@ function RouteTable(): JSX.Element {
     useLoad(JSON.stringify([filter, page]), (signal) =>
       fillPage(page, PAGE_SIZE, async (paging) => {
         const listed = await call("Routes/ListRoutes", { filter, ...paging }, signal);
-        return { items: listed.routes, next: listed.next_page_token };
+        return { items: listed.routes, next: listed.next_page_token, caveats: listed.caveats };
       }),
     ),
   );
   return (
     <Card flush filters={<Search label="Search routes" />}>
       <Loaded query={query}>
-        {({ items, next }) => (
+        {({ items, caveats = [], next }) => (
           <>
+            <Caveats of={[{ caveats }]} />
             <Table
               label="Routes"
               columns={COLUMNS}
               rows={items}
               rowKey={({ name }) => name}
-              empty={<NoRoutes isFiltered={search !== ""} />}
+              empty={
+                caveats.length > 0 ? (
+                  <NoneVisible noun="route" />
+                ) : (
+                  <NoRoutes isFiltered={search !== ""} />
+                )
+              }
             />
             <Pager next={next} />
           </>

@@ -7,6 +7,7 @@ import { useLoad, useQuery, useSteady } from "../../api/query";
 import { count, duration, idOf } from "../../text/format";
 import { ActionButton } from "../../ui/actions";
 import { Checkbox, Search } from "../../ui/controls";
+import { Caveats, NoneVisible } from "../../ui/Figure";
 import { Badge, Card, Page } from "../../ui/layout";
 import type { Tone } from "../../ui/layout";
 import { setParameters, useParameter } from "../../ui/location";
@@ -116,7 +117,11 @@ export function Transactions(): JSX.Element {
     useLoad(JSON.stringify([filter, page]), (signal) =>
       fillPage(page, PAGE_SIZE, async (paging) => {
         const listed = await call("Transactions/ListTransactions", { filter, ...paging }, signal);
-        return { items: listed.transactions, next: listed.next_page_token };
+        return {
+          items: listed.transactions,
+          next: listed.next_page_token,
+          caveats: listed.caveats,
+        };
       }),
     ),
   );
@@ -140,14 +145,21 @@ export function Transactions(): JSX.Element {
         }
       >
         <Loaded query={query}>
-          {({ items, next }) => (
+          {({ items, caveats = [], next }) => (
             <>
+              <Caveats of={[{ caveats }]} />
               <Table
                 label="Transactions"
                 columns={COLUMNS}
                 rows={items}
                 rowKey={({ name }) => name}
-                empty={<NoTransactions isFiltered={search !== ""} />}
+                empty={
+                  caveats.length > 0 ? (
+                    <NoneVisible noun="transaction" />
+                  ) : (
+                    <NoTransactions isFiltered={search !== ""} />
+                  )
+                }
               />
               <Pager next={next} />
             </>

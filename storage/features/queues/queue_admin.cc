@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "common/access/grpc/rules/requirement.h"
+#include "common/api/caveats.h"
 #include "common/base/concat.h"
 #include "common/base/excerpt.h"
 #include "common/consent/plan.h"
@@ -168,6 +169,7 @@ host::Task<QueueAdmin::Listed> QueueAdmin::ListGroups(const host::Caller& caller
                                                     Operation::kDescribe, Resource::Cluster());
   access::ListingFilter filter(*core_.access, caller, v1::Queues::kListQueues, Operation::kDescribe,
                                security::ResourceType::kGroup);
+  if (!shows_all) listed.why_partial = filter.WhyPartial();
   for (const auto& [node, response] : responses) {
     if (!response) continue;
     for (const int32_t index : response->partitions()) listed.unavailable.erase(index);
@@ -187,6 +189,7 @@ host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
   if (!metadata::RequireQueuesLevel(core_.image(), "queues")) co_return page;
   const Listed listed = co_await ListGroups(caller);
   page.set_unavailable_coordinator_count(static_cast<int32_t>(listed.unavailable.size()));
+  if (listed.why_partial) api::AddCaveat(page, "queues", api::kPartial, *listed.why_partial);
   std::map<NodeId, MeasureQueuesRequest> requests;
   auto next = listed.groups.upper_bound(request.page_token());
   for (int left = api::PageSizeOf(request); left > 0 && next != listed.groups.end(); --left) {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -40,6 +41,7 @@ class QueueAdmin {
     std::map<std::string, std::string> groups;
     // Indexes of partitions of __consumer_offsets.
     std::set<int32_t> unavailable;
+    std::optional<std::string> why_partial = {};
   };
   host::Task<Listed> ListGroups(const host::Caller& caller);
   // With all of its topics, and their partitions.

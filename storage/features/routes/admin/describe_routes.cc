@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/api/caveats.h"
 #include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
 #include "storage/features/routes/progress.h"
@@ -93,6 +94,7 @@ v1::ListRoutesResponse SelectPage(const RouteDirectory& routes, const host::Call
                                security::Operation::kDescribe, security::ResourceType::kTopic);
   v1::ListRoutesResponse page;
   page.set_metadata_index(image.index.value());
+  if (const auto why = filter.WhyPartial()) api::AddCaveat(page, "routes", api::kPartial, *why);
   size_t bytes = 0;
   int64_t partitions = 0;
   std::string last = request.page_token();
