@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Topics, and their partitions.
+#include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <utility>
 #include <vector>
@@ -28,10 +30,9 @@ using metadata::Image;
 
 // A listing of the topics that its caller may describe: `list(image, request, filter)`. Hidden
 // topics are skipped before a page is cut, so that no page token names one.
-template <class Request, class Response>
-host::UnaryMethod FilteredListing(const AdminCalls* calls, rpc::MethodName method,
-                                  Answer<Response> (*list)(const Image&, const Request&,
-                                                           access::ListingFilter&)) {
+template <class Request, class Response, class List>
+host::UnaryMethod FilteredListing(const AdminCalls* calls, rpc::Method<Request, Response> method,
+                                  List list) {
   return calls->ReadForCaller<Request, Response>([calls, method, list](const Image& image,
                                                                        const Request& request,
                                                                        const host::Caller& caller) {
@@ -42,26 +43,36 @@ host::UnaryMethod FilteredListing(const AdminCalls* calls, rpc::MethodName metho
 }
 
 // By name, with only the fields that say who uses each.
-using UsedTopics = std::map<std::string_view, admin::v1::Topic>;
+using UsedTopics = std::map<std::string, admin::v1::Topic>;
 
 UsedTopics UsedTopicsOf(const Image& image) {
   UsedTopics used;
   for (const auto& [name, route] : image.routes) {
-    std::set<std::string_view> topics = {route.source, route.invalid_target};
+    std::set<std::string> topics = {route.source, route.invalid_target};
     for (const metadata::RouteRule& rule : route.rules) topics.insert(rule.target);
-    for (const std::string_view topic : topics)
+    for (const std::string& topic : topics)
       used[topic].set_route_count(used[topic].route_count() + 1);
   }
-  // Each page does this, so it passes over the topics' own settings.
   for (const auto scope : {metadata::ConfigScope::kCluster, metadata::ConfigScope::kGroup}) {
     auto at = image.configs.LowerBound({scope, "", ""});
     for (; at != image.configs.end() && at->first.scope == scope; ++at) {
       if (at->first.key.ends_with(metadata::kDeadLetterTopicKey))
-        used[metadata::Trimmed(at->second)].set_gets_dead_letters(true);
+        used[std::string(metadata::Trimmed(at->second))].set_gets_dead_letters(true);
     }
   }
   return used;
 }
+
+// The pages of a listing share it, as long as the metadata does not change.
+struct KnownUses {
+  const UsedTopics& In(const Image& image) {
+    if (std::exchange(index, image.index) != image.index) used = UsedTopicsOf(image);
+    return used;
+  }
+
+  LogIndex index;
+  UsedTopics used;
+};
 
 std::string OriginMirrorOf(const Image& image, const TopicId& topic) {
   if (const metadata::MirroredTopic* copy = image.mirrored_topics.Find(topic)) return copy->mirror;
@@ -130,14 +141,15 @@ Answer<admin::v1::GetTopicResponse> GetTopic(const Image& image,
   return response;
 }
 
-Answer<admin::v1::ListTopicsResponse> ListTopics(const Image& image,
+Answer<admin::v1::ListTopicsResponse> ListTopics(const std::shared_ptr<KnownUses>& uses,
+                                                 const Image& image,
                                                  const admin::v1::ListTopicsRequest& request,
                                                  access::ListingFilter& filter) {
   auto page = PageOf(request.page_size(), request.page_token());
   if (!page) return std::unexpected(page.error());
   admin::v1::ListTopicsResponse response;
   if (const auto why = filter.WhyPartial()) api::AddCaveat(response, "topics", api::kPartial, *why);
-  const UsedTopics used = UsedTopicsOf(image);
+  const UsedTopics& used = uses->In(image);
   auto at = image.topic_ids.LowerBound(page->after);
   if (at != image.topic_ids.end() && at->first == page->after) ++at;
   std::string last;
@@ -366,7 +378,8 @@ host::Methods TopicMethods(const AdminCalls* calls, host::Random* random) {
   host::Methods methods;
   methods[admin::v1::Topics::kGetTopic] = calls->Read(GetTopic);
   methods[admin::v1::Topics::kListTopics] =
-      FilteredListing(calls, admin::v1::Topics::kListTopics, ListTopics);
+      FilteredListing(calls, admin::v1::Topics::kListTopics,
+                      std::bind_front(ListTopics, std::make_shared<KnownUses>()));
   methods[admin::v1::Topics::kCreateTopic] = calls->Change(
       [random](const admin::v1::CreateTopicRequest& request) {
         return CreateTopic(request, *random);
