@@ -82,6 +82,7 @@ void FindOffsets(Coordination with, const host::Caller& caller,
     int64_t log_start = -1;
     Offset dense_from = Offset::Max();
     Offset stable_end = Offset::Max();
+    bool may_have_gaps = false;
   };
   const WallTime at{request.timestamp_ms()};
   auto find = [&](const v1::LedPartition& each, auto done) {
@@ -93,8 +94,8 @@ void FindOffsets(Coordination with, const host::Caller& caller,
       // Only the local log remembers whether it has had transactions or gaps.
       const bool is_dense = !ends->has_transactions && !ends->may_have_gaps;
       auto found_at = [done, start, dense_from = is_dense ? ends->local_start : Offset::Max(),
-                       stable_end = ends->stable_end](int64_t offset) {
-        done(Found{offset, start, dense_from, stable_end});
+                       stable_end = ends->stable_end, gaps = ends->may_have_gaps](int64_t offset) {
+        done(Found{offset, start, dense_from, stable_end, gaps});
       };
       if (at.ms < 0) return found_at(at == log::kEarliest ? start : end.value());
       with.records->CommittedOffsetForTime(id, at, [found_at, end](const auto& found) {
@@ -107,6 +108,7 @@ void FindOffsets(Coordination with, const host::Caller& caller,
     response.add_log_starts(found.log_start);
     response.add_dense_froms(found.dense_from.value());
     response.add_last_stable_offsets(found.stable_end.value());
+    response.add_may_have_gaps(found.may_have_gaps);
   };
   ForEachPartition<Found>(request, std::move(respond), add, find);
 }

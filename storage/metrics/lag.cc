@@ -22,10 +22,12 @@ std::optional<LogRange> RangeIn(const node::v1::FindOffsetsResponse& response, i
   const auto offset_in = [index](const auto& offsets, Offset otherwise) {
     return index < offsets.size() ? Offset(offsets[index]) : otherwise;
   };
-  return LogRange{.log_start = offset_in(response.log_starts(), Offset(0)),
-                  .high_watermark = Offset(response.offsets(index)),
-                  .dense_from = offset_in(response.dense_froms(), Offset::Max()),
-                  .last_stable_offset = offset_in(response.last_stable_offsets(), Offset::Max())};
+  return LogRange{
+      .log_start = offset_in(response.log_starts(), Offset(0)),
+      .high_watermark = Offset(response.offsets(index)),
+      .dense_from = offset_in(response.dense_froms(), Offset::Max()),
+      .last_stable_offset = offset_in(response.last_stable_offsets(), Offset::Max()),
+      .may_have_gaps = index < response.may_have_gaps_size() && response.may_have_gaps(index)};
 }
 
 std::string_view Lag::kind() const {
@@ -54,7 +56,8 @@ std::string_view Lag::reason() const {
     case Doubt::kUncounted:
       return "It counts offsets, some of which may be transaction markers, aborted or deleted.";
     case Doubt::kAborted:
-      return "It leaves out aborted records, which a consumer with read_uncommitted also gets.";
+      return "A consumer with read_uncommitted also gets any aborted records, which this leaves "
+             "out.";
     case Doubt::kOpenTransaction:
       return "An open transaction holds back readers of committed records, and may still abort.";
     case Doubt::kNoCommit:
@@ -106,11 +109,13 @@ Lag LagSurvey::LagOf(const Reader& reader) const {
 Lag LagSurvey::DepthOf(const Reader& frontier, Offset start, int64_t unfinished_count) const {
   Lag depth = LagOf(frontier);
   if (!depth.is_known()) return depth;
-  const Offset log_start = ranges.at(frontier.partition).log_start;
-  const int64_t retained = std::clamp<int64_t>(frontier.next - log_start, 0, unfinished_count);
+  const LogRange& range = ranges.at(frontier.partition);
+  const int64_t retained =
+      std::clamp<int64_t>(frontier.next - range.log_start, 0, unfinished_count);
   depth.records += retained;
-  // The stored progress does not say which of the unfinished records were deleted.
-  if (retained > 0 && log_start > start && depth.doubt == Lag::Doubt::kNone) {
+  // The stored progress does not say which of the unfinished records were deleted or compacted.
+  if (retained > 0 && (range.log_start > start || range.may_have_gaps) &&
+      depth.doubt == Lag::Doubt::kNone) {
     depth.doubt = Lag::Doubt::kUncounted;
   }
   return depth;

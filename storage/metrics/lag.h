@@ -22,6 +22,7 @@ struct LogRange {
   // Each offset from here on is a record: there are neither transactions nor gaps.
   Offset dense_from = Offset::Max();
   Offset last_stable_offset = Offset::Max();
+  bool may_have_gaps = false;
 };
 
 // As their leaders tell them; none where none does.

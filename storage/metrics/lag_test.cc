@@ -58,6 +58,8 @@ TEST(Lag, OfAQueueIsABoundWhileSomeOfItsUnfinishedRecordsMayBeDeleted) {
   EXPECT_EQ(depth(20), Lag{15});
   EXPECT_EQ(depth(37), (Lag{13, kUncounted}));
   EXPECT_EQ(depth(45), Lag{5});
+  const LogRange compacted{.high_watermark = Offset(40), .may_have_gaps = true};
+  EXPECT_EQ(SurveyOf(compacted).DepthOf(At(40), Offset(20), 5), (Lag{5, kUncounted}));
 }
 
 }  // namespace
