@@ -122,6 +122,15 @@ host::Task<client::Outcome<void>> CommitEnds(Cluster& cluster, client::ConsumerC
   co_return done;
 }
 
+void NoteOpenTransactions(const client::Consumer& consumer, const std::string& topic) {
+  const Offsets reached = consumer.positions();
+  for (const auto& [partition, stable_end] : consumer.held_back()) {
+    if (!reached.contains(partition) || reached.at(partition) != stable_end) continue;
+    std::cerr << "weir: note: an open transaction holds back the records of " << topic << '/'
+              << partition << " from offset " << stable_end << " on\n";
+  }
+}
+
 // Reads and prints until the end of the topic, or of what was asked for.
 host::Task<client::Outcome<void>> Read(Cluster& cluster, client::ConsumerConfig config,
                                        ConsumeOptions options) {
@@ -154,6 +163,7 @@ host::Task<client::Outcome<void>> Read(Cluster& cluster, client::ConsumerConfig 
       if (waiting.empty()) consumer.Resume();
     } else if (end) {
       if (!*end) co_return std::unexpected(client::FailureOf(end->error()));
+      NoteOpenTransactions(consumer, options.topic);
       co_return co_await CommitEnds(cluster, config, options.group, consumer.positions());
     } else {
       co_await host::AwaitDone([&](auto done) { wake = std::move(done); });

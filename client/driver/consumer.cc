@@ -146,7 +146,8 @@ void Consumer::CarryOut(effect::LocateTopic& locate) {
 }
 
 void Consumer::CarryOut(effect::AskBounds& ask) {
-  auto heard = lifetime_.Bind([this, request = ask.request](host::CallStatus status, Bytes bytes) {
+  auto heard = lifetime_.Bind([this, request = ask.request, partition = ask.partition.index](
+                                  host::CallStatus status, Bytes bytes) {
     weir::log::v1::OffsetsResponse response;
     if (!status.ok()) {
       core_.BoundsAnswered(request, std::unexpected(Decode(status).AsRefusal()), host_.clock.Now());
@@ -157,6 +158,8 @@ void Consumer::CarryOut(effect::AskBounds& ask) {
     } else if (const auto end = ReadableEnd(response, read_committed_); !end) {
       core_.BoundsAnswered(request, std::unexpected(end.error()), host_.clock.Now());
     } else {
+      held_back_.erase(partition);
+      if (*end < Offset(response.high_watermark())) held_back_.emplace(partition, *end);
       core_.BoundsAnswered(
           request, LogBounds{Offset(response.log_start()), *end, Offset(response.log_end())},
           host_.clock.Now());

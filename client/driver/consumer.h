@@ -33,6 +33,8 @@ class Consumer {
   ~Consumer();
 
   void Start();
+  // The last stable offset of each partition in which an open transaction hid records at the start.
+  const std::map<PartitionIndex, Offset>& held_back() const { return held_back_; }
   // While paused no records are handed over, and those that come fill the network's buffers.
   void Pause();
   void Resume();
@@ -87,6 +89,7 @@ class Consumer {
   bool carrying_ = false;
   host::Strand::TimerId timer_ = 0;
   Instant timer_at_ = Instant::Never();
+  std::map<PartitionIndex, Offset> held_back_;
   Lifetime lifetime_;
 };
 
