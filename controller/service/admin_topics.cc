@@ -12,10 +12,10 @@
 #include "common/metadata/config_definition.h"
 #include "common/metadata/leader_racks.h"
 #include "common/metadata/mirror.h"
+#include "common/metadata/origin_mirror.h"
 #include "common/metadata/route.h"
 #include "common/metadata/share_config.h"
 #include "common/metadata/topic_config.h"
-#include "common/mirroring/settings.h"
 #include "controller/decide/leaderless.h"
 #include "controller/service/admin_methods.h"
 #include "controller/service/admin_words.h"
@@ -74,20 +74,13 @@ struct KnownUses {
   UsedTopics used;
 };
 
-std::string OriginMirrorOf(const Image& image, const TopicId& topic) {
-  if (const metadata::MirroredTopic* copy = image.mirrored_topics.Find(topic)) return copy->mirror;
-  const std::string* former = image.configs.Find(
-      {metadata::ConfigScope::kTopic, topic.ToString(), std::string(mirror::kFormerMirrorKey)});
-  return former != nullptr ? *former : "";
-}
-
 admin::v1::Topic Describe(const Image& image, const metadata::Topic& topic,
                           const UsedTopics& used = {}) {
   admin::v1::Topic out = used.contains(topic.name) ? used.at(topic.name) : admin::v1::Topic();
   const auto accepts =
       metadata::EffectiveTopicConfig(image, topic.id, "errors.deadletterqueue.group.enable");
   if (metadata::ParseBool(accepts.value) == true) out.set_gets_dead_letters(true);
-  out.set_origin_mirror(OriginMirrorOf(image, topic.id));
+  out.set_origin_mirror(metadata::OriginMirrorOf(image, topic.id));
   image.ForEachPartition(topic.id, [&](const PartitionId& id, const metadata::Partition& each) {
     const metadata::Move* move = image.moves.Find(id);
     const auto count = static_cast<int32_t>(

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <deque>
+#include <string_view>
 
 #include "common/codec/big_endian.h"
 
@@ -116,7 +117,7 @@ void Proxy::Respond(uint64_t id, const Bytes& response) {
     corrupt->second(frame);
   }
   // The source's own nodes ask for the versions to check their advertised addresses.
-  if (asked.api->name != "ApiVersions") response_bytes_ += frame.size();
+  if (std::string_view(asked.api->name) != "ApiVersions") response_bytes_ += frame.size();
   connection.delayed.push_back(Bytes::FromString(std::move(frame)));
   host_.strand.RunAt(host_.clock.Now() + delay_, [weak = std::weak_ptr(connections_.at(id))] {
     const auto open = weak.lock();

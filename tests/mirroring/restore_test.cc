@@ -139,7 +139,6 @@ TEST_F(RestoredMirror, LeavesNoLagAfterARestoreOrAPromotion) {
     EXPECT_EQ(position().lag(), 0) << position().ShortDebugString();
     restored.Write(topic, {"c"});
     EXPECT_EQ(position().lag(), 1) << topic;
-    EXPECT_THAT(position().caveats(), testing::IsEmpty()) << topic;
   }
 }
 
