@@ -16,6 +16,7 @@
 #include "common/records/marker.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/queues.pb.h"
+#include "proto/admin/records.pb.h"
 #include "tests/routing/routing_fixture.h"
 
 namespace weir::route {
@@ -222,6 +223,21 @@ TEST_F(LagTest, IsAnUpperBoundFarBehindInALogWithTransactions) {
   const api_v1::Group::Position position = GroupAt(0);
   EXPECT_GT(position.lag(), 15'000);
   EXPECT_TRUE(api::HasCaveat(position, "lag", api::kUpperBound));
+}
+
+TEST_F(LagTest, APausedRouteCountsWhatWasDeletedAheadOfIt) {
+  CreateRoute();
+  AwaitCaughtUp();
+  Change("Routes/PauseRoute", Named<api_v1::PauseRouteRequest>("routes/copies"));
+  Write(0, 5);
+  auto trim = Named<api_v1::TrimRecordsRequest>("topics/events");
+  trim.set_offset(3);
+  Call<api_v1::TrimRecordsResponse>(cluster_.admin(), "Records/TrimRecords", trim);
+  const api_v1::Route paused = RouteWithKnownLag();
+  EXPECT_EQ(paused.lag(), 2);
+  EXPECT_EQ(paused.counts().expired(), 3);
+  Change("Routes/ResumeRoute", Named<api_v1::ResumeRouteRequest>("routes/copies"));
+  EXPECT_EQ(AwaitCaughtUp().expired(), 3);
 }
 
 TEST_F(LagTest, OfARouteIncludesWhatAnOpenTransactionHoldsBack) {

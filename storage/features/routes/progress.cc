@@ -76,6 +76,7 @@ host::Task<std::vector<MeasuredProgress>> MeasureProgress(coordinator::Peers* pe
                                                     : source->id](const RouteProgress& each) {
     return metrics::Reader{{topic, PartitionIndex(each.partition())}, Offset(each.position())};
   };
+  const bool is_paused = route.is_paused;
   std::vector<RouteProgress> partitions = co_await CollectProgress(peers, std::move(route));
   std::set<metrics::Reader> readers;
   for (const RouteProgress& each : partitions) {
@@ -85,7 +86,13 @@ host::Task<std::vector<MeasuredProgress>> MeasureProgress(coordinator::Peers* pe
   std::vector<MeasuredProgress> measured;
   measured.reserve(partitions.size());
   for (RouteProgress& each : partitions) {
-    const metrics::Lag lag = survey.LagOf(reader_of(each));
+    const metrics::Reader reader = reader_of(each);
+    const metrics::Lag lag = survey.LagOf(reader);
+    // A paused route does not read, so it has not met the deletion yet.
+    if (is_paused && lag.is_known()) {
+      const int64_t deleted = survey.ranges.at(reader.partition).log_start - reader.next;
+      each.mutable_counts()->set_expired(each.counts().expired() + std::max<int64_t>(deleted, 0));
+    }
     measured.push_back({std::move(each), lag});
   }
   co_return measured;

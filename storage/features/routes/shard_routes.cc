@@ -295,6 +295,7 @@ std::vector<RouteReading> ShardRoutes::Readings() const {
     if (const auto& obstacle = entry->status.obstacle) {
       reading.stuck_for = shard_.host.clock.Now() - obstacle->since;
     }
+    reading.has_unknown_position = entry->source.is_nil();
     // No node has a router for a partition without a leader.
     image().ForEachPartition(entry->source,
                              [&](const PartitionId&, const metadata::Partition& each) {

@@ -52,6 +52,7 @@ void MarkStuck(const std::string& reason, const std::string& next_step, v1::Rout
 void AddProgress(const std::vector<route::MeasuredProgress>& partitions, v1::Route& route) {
   v1::RouteCounts& counts = *route.mutable_counts();
   if (partitions.empty()) {
+    api::AddCaveat(route, "lag", api::kUnknown, "The source topic does not exist.");
     MarkStuck("topic " + route.source() + " does not exist", "Create it, or delete the route",
               route);
   }
