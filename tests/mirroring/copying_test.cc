@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a copy contains, and what can be done with it.
+#include "common/api/caveats.h"
 #include "common/metadata/mirror.h"
 #include "proto/admin/queues.pb.h"
 #include "proto/admin/routes.pb.h"
@@ -274,6 +275,18 @@ TEST_F(Copying, WaitsAsLongAsTheSourcesQuotaSays) {
   });
   RunFor(seconds(12));
   EXPECT_EQ(fetches, 3);
+}
+
+TEST_F(Copying, DoesNotKnowItsLagAfterAPauseUntilTheSourceResponds) {
+  StartMirror();
+  west_.Call<v1::PauseMirrorResponse>("Mirrors/PauseMirror",
+                                      Named<v1::PauseMirrorRequest>(kMirror));
+  RunFor(seconds(1));
+  east_.Write(kOrders, {"a"});
+  east_.proxy().Cut();
+  west_.Call<v1::ResumeMirrorResponse>("Mirrors/ResumeMirror",
+                                       Named<v1::ResumeMirrorRequest>(kMirror));
+  EXPECT_TRUE(api::HasCaveat(Status(), "lag", api::kUnknown));
 }
 
 TEST_F(Copying, AsksTheSourceNothingWhileItIsPaused) {

@@ -70,6 +70,7 @@ void CopiedPartition::Review(bool is_changed) {
   rules_.stored = stored != nullptr ? *stored : metadata::MirroredPartition();
   rules_.mirrored_since = topic->mirrored_since;
   rules_.never_caught_up = topic->caught_up_at == topic->mirrored_since;
+  if (std::exchange(is_paused_, mirror->is_paused)) resumed_at_ = core_.host.clock.WallNow();
   control_.Assign({record->leader_epoch, *topic, rules_.stored, mirror->is_paused});
   copy_.recovery_point().RaiseTo(topic->caught_up_at);
   if (is_changed) {
@@ -348,11 +349,10 @@ node::v1::CopyStatus CopiedPartition::Status() const {
   const log::Log& log = *led->log();
   out.set_open_transactions(static_cast<int32_t>(log.transactions().facts().open.size()));
   if (out.lag() >= 0) {
-    const metadata::Mirror* mirror = core_.image().mirrors.Find(link_.name);
     AddLagCaveats(
         {.age_ms = std::max<int64_t>(core_.host.clock.WallNow().ms - point.observed_at().ms, 0),
-         .is_paused = mirror != nullptr && mirror->is_paused,
-         .is_dense = !log.transactions().has_any() && !log.may_have_gaps()},
+         .is_paused = is_paused_,
+         .is_interrupted = out.has_problem() || point.observed_at() < resumed_at_},
         out);
   }
   const std::optional<int32_t> aborted_count = control_.aborted_count();

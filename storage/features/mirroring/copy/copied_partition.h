@@ -98,6 +98,8 @@ class CopiedPartition {
   // The source's log start offset when the first batch was copied, until this log begins there.
   Offset first_start_;
   bool is_deleting_ = false;
+  bool is_paused_ = false;
+  WallTime resumed_at_ = {};
   Lifetime lifetime_;
 };
 

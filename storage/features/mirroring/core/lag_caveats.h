@@ -16,17 +16,17 @@ inline constexpr int64_t kSourceSilenceMsMax = 5000;
 struct SourceContact {
   int64_t age_ms = 0;
   bool is_paused = false;
-  // The copy has neither transactions nor gaps so far.
-  bool is_dense = true;
+  // The mirror was paused after that response, or has met a problem.
+  bool is_interrupted = false;
 };
 
 // For a partition whose lag is known.
 inline void AddLagCaveats(const SourceContact& contact, admin::v1::MirrorPartition& partition) {
-  if (contact.is_paused || contact.age_ms > kSourceSilenceMsMax) {
+  if (contact.is_paused || contact.is_interrupted || contact.age_ms > kSourceSilenceMsMax) {
     api::MarkStale(partition, "lag", contact.age_ms,
                    contact.is_paused ? "The mirror is paused, and does not look at its source."
-                                     : "The mirror has not heard from its source since.");
-  } else if (partition.lag() > 0 && !contact.is_dense) {
+                                     : "The mirror does not know the source's present end.");
+  } else if (partition.lag() > 0) {
     api::AddCaveat(partition, "lag", api::kUpperBound,
                    "It counts offsets, some of which may be transaction markers or compacted.");
   }

@@ -120,6 +120,9 @@ void AddTo(MirrorTopic& topic, const MirrorPartition& partition) {
 
 void AddTo(admin::v1::Mirror& mirror, const MirrorTopic& topic, bool is_read_only) {
   mirror.set_topic_count(mirror.topic_count() + 1);
+  if (topic.state() == MirrorTopic::STATE_FAILED_OVER) {
+    api::AddCaveat(mirror, "lag", api::kPartial, "It leaves out what a failover has left behind.");
+  }
   if (!is_read_only) return mirror.set_promoted_topic_count(mirror.promoted_topic_count() + 1);
   mirror.set_lag(mirror.lag() + topic.lag());
   api::InheritCaveats(mirror, topic, "lag");
@@ -275,6 +278,8 @@ admin::v1::GetMirrorResponse DescribeMirror(const metadata::Image& image,
   if (mirror.is_paused) whole.set_state(admin::v1::Mirror::STATE_PAUSED);
   if (mirror.is_finished && whole.promoted_topic_count() == whole.topic_count()) {
     whole.set_state(admin::v1::Mirror::STATE_FINISHED);
+    for (const MirrorTopic& each : response.topics())
+      whole.set_lag_ms(std::max(whole.lag_ms(), each.lag_ms()));
   }
   return response;
 }

@@ -116,6 +116,7 @@ TEST_F(Description, SaysWhatAFailoverLeftBehind) {
   EXPECT_EQ(described.partitions(0).source_high_watermark(), 100);
   EXPECT_EQ(described.topics(1).lag_ms(), 0);
   EXPECT_EQ(described.mirror().lag(), 0);
+  EXPECT_TRUE(api::HasCaveat(described.mirror(), "lag", api::kUnknown));
   EXPECT_EQ(described.mirror().state(), MirrorMessage::STATE_FINISHED);
 }
 
