@@ -5,7 +5,7 @@ import type { GetGroupLagResponse, GetGroupLagResponse_Partition, Group } from "
 import { useQuery, useSteady } from "../../api/query";
 import { NONE, compact, count, duration, plural } from "../../text/format";
 import { Chart } from "../../ui/Chart";
-import { Caveats, Figure } from "../../ui/Figure";
+import { Caveats, Figure, caveatsOf } from "../../ui/Figure";
 import { Card, Page, Stat, Stats, Tabs } from "../../ui/layout";
 import { href, useParameter } from "../../ui/location";
 import { Empty, Loaded } from "../../ui/states";
@@ -111,12 +111,19 @@ function laggingPartitions(lag: GetGroupLagResponse): Map<string, number[]> {
   return byTopic;
 }
 
+function chartTitle(lag: GetGroupLagResponse): string {
+  const kinds = caveatsOf(lag, "lag").map(({ kind }) => kind);
+  if (kinds.includes("unknown")) return "Lag over time, while it was known";
+  if (kinds.includes("partial")) return "Lag over time, in part";
+  return kinds.includes("upper_bound") ? "Lag over time, at most" : "Lag over time";
+}
+
 function LagChart({ lag }: { lag: GetGroupLagResponse }): JSX.Element {
   const hint = <small className="muted">Sampled from the first time this page is opened</small>;
   // The line ends at the current lag, which is newer than the last sample.
   const current = lag.lag === "-1" ? [] : [{ time_ms: lag.now_ms, lag: lag.lag }];
   return (
-    <Card title="Lag over time" actions={hint}>
+    <Card title={chartTitle(lag)} actions={hint}>
       <Chart
         label="Lag"
         series={["Unread records"]}
