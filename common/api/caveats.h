@@ -15,6 +15,7 @@ namespace weir::api {
 inline constexpr std::string_view kUnknown = "unknown";
 inline constexpr std::string_view kUpperBound = "upper_bound";
 inline constexpr std::string_view kPartial = "partial";
+inline constexpr std::string_view kCommittedOnly = "committed_only";
 inline constexpr std::string_view kStale = "stale";
 inline constexpr std::string_view kImpossible = "impossible";
 

@@ -39,7 +39,7 @@ std::string_view Lag::kind() const {
     case Doubt::kNoCommit:
       return api::kUpperBound;
     case Doubt::kAborted:
-      return api::kPartial;
+      return api::kCommittedOnly;
     case Doubt::kPastEnd:
       return api::kImpossible;
     case Doubt::kNoLeader:

@@ -109,7 +109,7 @@ class LagTest : public RoutingTest {
         EXPECT_EQ(position.lag(), least);
         // The leader does not read again whether compaction has removed the aborted records.
         if (most > least || !Source().log()->may_have_gaps()) {
-          EXPECT_EQ(api::HasCaveat(position, "lag", api::kPartial), most > least);
+          EXPECT_EQ(api::HasCaveat(position, "lag", api::kCommittedOnly), most > least);
         }
       }
     }
@@ -212,7 +212,7 @@ TEST_F(LagTest, IsZeroBeforeAnAbortedTransactionOfAnySize) {
   End(1, false);
   const api_v1::Group::Position position = GroupAt(1);
   EXPECT_EQ(position.lag(), 0);
-  EXPECT_TRUE(api::HasCaveat(position, "lag", api::kPartial));
+  EXPECT_TRUE(api::HasCaveat(position, "lag", api::kCommittedOnly));
 }
 
 TEST_F(LagTest, IsAnUpperBoundFarBehindInALogWithTransactions) {
