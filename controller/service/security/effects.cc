@@ -8,6 +8,7 @@
 
 #include "common/base/concat.h"
 #include "common/security/admin/messages.h"
+#include "common/security/identity.h"
 #include "controller/decide/security/decisions.h"
 #include "controller/service/security/requests.h"
 
