@@ -75,7 +75,7 @@ host::Task<Answer<Response>> MergePage(Peers* peers, rpc::Method<Request, Respon
   const int wanted = PageSizeOf(request);
   for (auto& cursor : cursors) {
     cursor.request.set_page_size(
-        std::min(wanted, (2 * wanted / static_cast<int>(cursors.size())) + 10));
+        std::min(wanted, (2 * wanted / static_cast<int>(cursors.size())) + 3));
   }
   Response page;
   while (!cursors.empty()) {
