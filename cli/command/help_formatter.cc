@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 
 namespace weir::cli {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cli/command/kafka_names.h"
-#include "cli/words/joined.h"
 #include "cli/words/quantity.h"
+#include "common/base/strings.h"
 #include "common/flags/paths.h"
 #include "common/text/nearest.h"
 

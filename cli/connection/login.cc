@@ -7,9 +7,9 @@
 
 #include "cli/connection/secret_input.h"
 #include "cli/output/terminal.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/host/endpoint.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::cli {
 namespace {
@@ -50,7 +50,7 @@ Result<std::string> AuthorizationHeader(const Credentials& credentials) {
   if (credentials.user.empty()) return "";
   const auto password = PasswordOf(credentials);
   if (!password) return password;
-  return "Basic " + security::EncodeBase64(credentials.user + ":" + *password);
+  return "Basic " + EncodeBase64(credentials.user + ":" + *password);
 }
 
 }  // namespace

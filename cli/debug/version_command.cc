@@ -5,8 +5,8 @@
 
 #include "cli/debug/commands.h"
 #include "cli/debug/survey.h"
-#include "cli/words/joined.h"
 #include "cli/words/moment.h"
+#include "common/base/strings.h"
 #include "common/telemetry/build_version.h"
 
 namespace weir::cli {

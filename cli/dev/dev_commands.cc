@@ -8,7 +8,7 @@
 #include "cli/command/watch.h"
 #include "cli/dev/commands.h"
 #include "cli/dev/dev_start.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {

@@ -12,7 +12,7 @@
 #include "cli/dev/processes/dev_words.h"
 #include "cli/output/whole_file.h"
 #include "cli/security/security_change.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/host/posix/system_clock.h"
 #include "proto/admin/admin.pb.h"
 #include "proto/admin/security.pb.h"

@@ -15,7 +15,7 @@
 #include "cli/dev/dev_security.h"
 #include "cli/dev/processes/dev_ports.h"
 #include "cli/dev/processes/dev_programs.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 
 namespace weir::cli {
 namespace {

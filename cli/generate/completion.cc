@@ -2,7 +2,7 @@
 // Each script first follows the words that are typed down the tree, into `at`.
 #include "cli/generate/completion.h"
 
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 
 namespace weir::cli {
 namespace {

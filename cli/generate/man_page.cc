@@ -3,7 +3,7 @@
 
 #include <sstream>
 
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 
 namespace weir::cli {
 namespace {

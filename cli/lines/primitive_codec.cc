@@ -6,8 +6,8 @@
 #include <charconv>
 #include <cstdint>
 
+#include "common/base/strings.h"
 #include "common/codec/big_endian.h"
-#include "common/text/hex.h"
 
 namespace weir::cli {
 namespace {

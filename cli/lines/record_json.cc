@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/input/json_size.h"
 #include "common/records/limits.h"
-#include "common/security/sasl/base64.h"
 #include "common/text/json_string.h"
 #include "common/text/rfc3339.h"
 #include "common/text/utf8.h"
@@ -47,7 +47,7 @@ void AppendBytesField(std::string& out, std::string_view name,
     out += "\":";
     AppendJsonString(*bytes, out);
   } else {
-    out.append("_base64\":\"").append(security::EncodeBase64(*bytes)).append("\"");
+    out.append("_base64\":\"").append(EncodeBase64(*bytes)).append("\"");
   }
 }
 
@@ -79,7 +79,7 @@ Result<OptionalBytes> BytesField(const JsonValue& object, const std::string& nam
   if (!field->is_string())
     return Malformed(field.key() + " must be a string or null; quote JSON, as jq's tojson does");
   if (!is_binary) return field->get<std::string>();
-  if (auto bytes = security::DecodeBase64(field->get_ref<const std::string&>())) return bytes;
+  if (auto bytes = DecodeBase64(field->get_ref<const std::string&>())) return bytes;
   return Malformed(binary + " must be base64, with padding");
 }
 

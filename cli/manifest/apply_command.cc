@@ -12,7 +12,7 @@
 #include "cli/manifest/format/parser.h"
 #include "cli/manifest/manifest_files.h"
 #include "cli/manifest/plan/plan.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/metadata/internal_topics.h"
 #include "common/text/nearest.h"

@@ -12,7 +12,7 @@
 #include "cli/mirroring/mirror_call.h"
 #include "cli/mirroring/mirror_output.h"
 #include "cli/mirroring/spec_arguments.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "proto/admin/schemas.pb.h"
 
 namespace weir::cli {

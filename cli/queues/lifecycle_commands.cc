@@ -11,6 +11,7 @@
 #include "cli/queues/commands.h"
 #include "cli/queues/queue_call.h"
 #include "cli/words/setting_units.h"
+#include "common/base/strings.h"
 #include "common/metadata/config_definition.h"
 #include "proto/admin/coordinators.pb.h"
 #include "proto/admin/queues.pb.h"
@@ -66,7 +67,7 @@ host::Task<int> ConfigureQueue(Cluster& cluster, Common common, NewQueue queue) 
 int64_t StartTimestampOf(const std::string& offset_reset, WallTime now) {
   if (const auto age = metadata::ParseByDuration(offset_reset))
     return std::max<int64_t>(now.ms - (*age / std::chrono::milliseconds(1)), 0);
-  return metadata::Trimmed(offset_reset) == "earliest" ? -2 : -1;
+  return Trimmed(offset_reset) == "earliest" ? -2 : -1;
 }
 
 host::Task<int> CreateQueue(Cluster& cluster, Common common, NewQueue queue) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "cli/command/cluster.h"
+#include "common/base/strings.h"
 #include "common/host/sleep.h"
 #include "common/metadata/config_definition.h"
 
@@ -28,8 +29,7 @@ inline host::Task<client::Outcome<std::string>> OffsetResetOf(Cluster& cluster, 
       co_await Ask<weir::admin::v1::GetConfigsResponse>(cluster, "Configs/GetConfigs", request);
   if (!settings) co_return std::unexpected(settings.error());
   for (const auto& each : settings->configs()) {
-    if (each.key() == "share.auto.offset.reset")
-      co_return std::string(metadata::Trimmed(each.value()));
+    if (each.key() == "share.auto.offset.reset") co_return std::string(Trimmed(each.value()));
   }
   co_return "latest";
 }

@@ -17,7 +17,7 @@
 #include "cli/queues/commands.h"
 #include "cli/queues/queue_call.h"
 #include "cli/words/quantity.h"
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/text/utf8.h"
 #include "proto/admin/queues.pb.h"
 
@@ -63,7 +63,7 @@ client::ReadRecord ReadRecordOf(const admin::ReceivedRecord& record) {
 
 // JSON replaces the bytes of a text that are not UTF-8.
 Json Base64IfBinary(const std::string& bytes) {
-  return IsUtf8(bytes) ? Json() : Json(security::EncodeBase64(bytes));
+  return IsUtf8(bytes) ? Json() : Json(EncodeBase64(bytes));
 }
 
 Listing ListingOf(const Received& records) {

@@ -9,8 +9,8 @@
 
 #include "cli/schemas/schema_diff.h"
 #include "cli/schemas/schema_words.h"
-#include "cli/words/joined.h"
 #include "cli/words/moment.h"
+#include "common/base/strings.h"
 #include "common/schema/schema_json.h"
 
 namespace weir::cli {

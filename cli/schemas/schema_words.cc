@@ -7,7 +7,7 @@
 #include <cctype>
 #include <charconv>
 
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {

@@ -10,7 +10,7 @@
 #include "cli/security/commands.h"
 #include "cli/security/security_change.h"
 #include "cli/words/acl_words.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/text/nearest.h"
 
 namespace weir::cli {

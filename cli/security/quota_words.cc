@@ -7,8 +7,8 @@
 #include <cmath>
 #include <vector>
 
-#include "cli/words/joined.h"
 #include "cli/words/quantity.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/security/admin/names.h"
 #include "common/security/admin/quota_keys.h"

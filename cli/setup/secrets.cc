@@ -9,8 +9,8 @@
 
 #include "common/base/concat.h"
 #include "common/base/return_if_error.h"
+#include "common/base/strings.h"
 #include "common/host/certificates/issuer.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::setup {
 namespace {
@@ -52,7 +52,7 @@ Result<Json> Get(const ApiServer& api, const std::string& path) {
 
 std::string ValueOf(const Json& secret, const std::string& key) {
   const Json value = At(secret, "/data/" + key);
-  return value.is_string() ? security::DecodeBase64(value.get<std::string>()).value_or("") : "";
+  return value.is_string() ? DecodeBase64(value.get<std::string>()).value_or("") : "";
 }
 
 // The API server rejects the write if the Secret is no longer as it was read.
@@ -63,7 +63,7 @@ Result<void> Store(const ApiServer& api, const std::string& name, Json secret,
     secret["metadata"] = {{"name", name}, {"labels", {{"app.kubernetes.io/name", "weir"}}}};
     secret["type"] = values.contains("tls.key") ? "kubernetes.io/tls" : "Opaque";
   }
-  for (const auto& [key, value] : values) secret["data"][key] = security::EncodeBase64(value);
+  for (const auto& [key, value] : values) secret["data"][key] = EncodeBase64(value);
   RETURN_IF_ERROR(is_new ? api(Verb::kCreate, "secrets", secret.dump())
                          : api(Verb::kUpdate, "secrets/" + name, secret.dump()));
   return {};

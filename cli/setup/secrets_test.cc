@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "common/base/strings.h"
 #include "common/host/certificates/issuer.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::setup {
 namespace {
@@ -47,7 +47,7 @@ class Secrets : public testing::Test {
   }
 
   std::string Value(const std::string& name, const std::string& key) {
-    return security::DecodeBase64(secrets_[name]["data"].value(key, "")).value_or("");
+    return DecodeBase64(secrets_[name]["data"].value(key, "")).value_or("");
   }
 
   host::CertificateDescription Certificate(const std::string& holder) {
@@ -119,7 +119,7 @@ TEST_F(Secrets, OfAnotherIssuerAreLeftAlone) {
     secrets_.clear();
     ASSERT_TRUE(Ensure());
     if (!has_authority) secrets_.erase("weir-authority");
-    secrets_["weir-tls-admin"]["data"]["ca.crt"] = security::EncodeBase64("another");
+    secrets_["weir-tls-admin"]["data"]["ca.crt"] = EncodeBase64("another");
     secrets_.erase("weir-tls-node");
     const auto before = secrets_;
     ASSERT_TRUE(Ensure());

@@ -16,9 +16,9 @@
 #include "cli/tiering/commands.h"
 #include "cli/tiering/tiering_output.h"
 #include "cli/topics/commands.h"
-#include "cli/words/joined.h"
 #include "cli/words/moment.h"
 #include "cli/words/setting_units.h"
+#include "common/base/strings.h"
 #include "proto/admin/statistics.pb.h"
 
 namespace weir::cli {

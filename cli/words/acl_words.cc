@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 
 namespace weir::cli {

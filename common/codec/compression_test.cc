@@ -6,9 +6,9 @@
 #include <random>
 #include <string>
 
+#include "common/base/strings.h"
 #include "common/codec/big_endian.h"
 #include "common/codec/compression_stream.h"
-#include "common/text/hex.h"
 
 namespace weir::codec {
 namespace {

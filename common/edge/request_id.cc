@@ -12,8 +12,8 @@
 #include <utility>
 #include <variant>
 
+#include "common/base/strings.h"
 #include "common/edge/refusal_status.h"
-#include "common/text/hex.h"
 
 namespace weir::edge {
 namespace {

@@ -4,7 +4,7 @@
 #include <cctype>
 #include <cstddef>
 
-#include "common/text/hex.h"
+#include "common/base/strings.h"
 
 namespace weir::flags {
 namespace {

@@ -4,8 +4,8 @@
 #include <set>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/pattern/json_reader.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::gateway {
 namespace {
@@ -28,7 +28,7 @@ Answer<std::string> Base64Member(pattern::JsonReader& reader, std::string_view j
     return Refuse(ErrorCode::kInvalidRequest,
                   "the field \"" + std::string(name) + "\" must be a string");
   }
-  return '"' + security::EncodeBase64(bytes) + '"';
+  return '"' + EncodeBase64(bytes) + '"';
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/http/url.h"
 
 namespace weir::http {

@@ -6,7 +6,7 @@
 #include <charconv>
 #include <ranges>
 
-#include "common/text/hex.h"
+#include "common/base/strings.h"
 
 namespace weir::http {
 namespace {
@@ -103,12 +103,6 @@ std::string PercentEncoded(std::string_view text) {
     }
   }
   return encoded;
-}
-
-std::string LowerCase(std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return std::tolower(c); });
-  return lower;
 }
 
 std::optional<UrlParts> SplitUrl(std::string_view text) {

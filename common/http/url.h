@@ -24,8 +24,6 @@ std::optional<std::vector<std::string>> SplitPath(std::string_view path);
 // Encodes everything but letters, digits and "-._~".
 std::string PercentEncoded(std::string_view text);
 
-std::string LowerCase(std::string_view text);
-
 // The parts of "scheme://host:port/path?query#fragment" as they are written. They point into the
 // text, and each caller decides which schemes and characters it accepts.
 struct UrlParts {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/metadata/cluster_config.h"
 
 namespace weir::metadata {

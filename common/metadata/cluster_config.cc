@@ -7,6 +7,7 @@
 #include <chrono>
 #include <string>
 
+#include "common/base/strings.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/directory_move_rate.h"
 #include "common/metadata/features.h"

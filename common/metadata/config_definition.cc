@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 
 namespace weir::metadata {
 namespace {
@@ -21,15 +22,6 @@ constexpr int64_t kMaxInt = std::numeric_limits<int32_t>::max();
 constexpr int64_t kMaxLong = std::numeric_limits<int64_t>::max();
 // What a refusal quotes of a value.
 constexpr size_t kQuotedMax = 100;
-
-std::string Joined(const std::vector<std::string_view>& items, std::string_view between) {
-  std::string text;
-  for (std::string_view item : items) {
-    if (!text.empty()) text += between;
-    text += item;
-  }
-  return text;
-}
 
 // What would have been right.
 std::string RangeOf(const Definition& definition) {
@@ -126,13 +118,6 @@ Answer<void> ValidateValue(const Definition& definition, const std::string& what
                                                  "\": it is " + RangeOf(definition));
   }
   return {};
-}
-
-// Kafka trims values too.
-std::string_view Trimmed(std::string_view text) {
-  size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return "";
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
 }
 
 std::optional<int64_t> ParseNumber(std::string_view value) {
@@ -250,14 +235,14 @@ std::string WithItems(std::string_view list, std::string_view items) {
   for (std::string_view item : ParseList(items)) {
     if (std::ranges::count(all, item) == 0) all.push_back(item);
   }
-  return Joined(all, ",");
+  return std::string(TrimmedLeft(Joined(all, ","), ","));
 }
 
 std::string WithoutItems(std::string_view list, std::string_view items) {
   std::vector<std::string_view> left = ParseList(list);
   const std::vector<std::string_view> gone = ParseList(items);
   std::erase_if(left, [&](std::string_view item) { return std::ranges::count(gone, item) > 0; });
-  return Joined(left, ",");
+  return std::string(TrimmedLeft(Joined(left, ","), ","));
 }
 
 }  // namespace weir::metadata

@@ -81,7 +81,6 @@ Answer<void> ValidateValue(const ConfigDefinition& definition, const std::string
                            std::string_view value);
 
 // Blanks around a value mean nothing; nothing is returned for what is no such value.
-std::string_view Trimmed(std::string_view text);
 std::optional<int64_t> ParseNumber(std::string_view value);
 std::optional<double> ParseRatio(std::string_view value);
 std::optional<bool> ParseBool(std::string_view value);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config_table.h"
 #include "common/metadata/group_settings.h"

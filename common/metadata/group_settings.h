@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/strings.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/group_config_table.h"
 

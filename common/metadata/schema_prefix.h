@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/strings.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/image.h"
 #include "common/metadata/topic_config.h"

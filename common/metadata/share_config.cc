@@ -2,6 +2,7 @@
 #include "common/metadata/share_config.h"
 
 #include <ranges>
+#include "common/base/strings.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/group_settings.h"
 #include "common/metadata/topic_name.h"

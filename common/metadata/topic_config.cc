@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/tiering.h"

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/codec/big_endian.h"
 #include "common/codec/crc32c.h"
 #include "common/records/batch_builder.h"
 #include "common/records/record_reader.h"
-#include "common/text/hex.h"
 
 namespace weir::records {
 namespace {

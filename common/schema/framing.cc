@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <array>
 
+#include "common/base/strings.h"
 #include "common/codec/big_endian.h"
 #include "common/codec/varint.h"
 #include "common/schema/limits.h"
-#include "common/text/hex.h"
 
 namespace weir::schema {
 namespace {

@@ -9,7 +9,7 @@
 #include <limits>
 #include <sstream>
 
-#include "common/text/hex.h"
+#include "common/base/strings.h"
 
 namespace weir::telemetry {
 namespace {

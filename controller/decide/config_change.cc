@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/base/strings.h"
 #include "common/metadata/client_metrics_config.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/cluster_config_table.h"
@@ -152,7 +153,7 @@ Answer<ConfigChange> ChangeIn(const metadata::Image& tip, const UpdateConfigs& a
   auto change = TargetOf(tip, command);
   if (!change) return change;
   for (const auto& [key, value] : command.set) {
-    change->set.emplace_back(key, metadata::Trimmed(value));
+    change->set.emplace_back(key, Trimmed(value));
   }
   change->reset = command.reset;
   if (auto more = SetLists(tip, command.append, metadata::WithItems, &*change); !more) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "common/base/strings.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
@@ -157,7 +158,7 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
   Draft draft(tip);
   draft.Add(metadata::ToRecord(topic));
   for (const auto& [key, written] : command.configs) {
-    const std::string value(metadata::Trimmed(written));
+    const std::string value(Trimmed(written));
     draft.Add(metadata::ToRecord(
         metadata::ConfigKey{metadata::ConfigScope::kTopic, topic.id.ToString(), key}, &value));
   }

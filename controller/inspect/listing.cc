@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/metadata/record_text.h"
 #include "common/metadata/security_records.h"
 #include "common/metadata/snapshot.h"
-#include "common/text/hex.h"
 #include "proto/metadata/records.pb.h"
 
 namespace weir::inspect {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/access/security_services.h"
+#include "common/base/strings.h"
 #include "common/metadata/client_metrics_config.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/cluster_config_table.h"
@@ -191,7 +192,7 @@ Answer<admin::v1::ListConfigsResponse> ListConfigs(const AdminCalls* calls, cons
 Answer<void> SetDeadLetterOwner(access::AccessControl& access, const host::Caller& caller,
                                 decide::UpdateConfigs& command) {
   for (const auto& [key, value] : command.set) {
-    const std::string_view topic = metadata::Trimmed(value);
+    const std::string_view topic = Trimmed(value);
     if (key != metadata::kDeadLetterTopicKey || topic.empty()) continue;
     auto allowed = access.Authorize(caller, admin::v1::Configs::kUpdateConfigs,
                                     security::Operation::kWrite, security::Resource::Topic(topic));

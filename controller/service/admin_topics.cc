@@ -9,6 +9,7 @@
 
 #include "common/access/security_services.h"
 #include "common/api/caveats.h"
+#include "common/base/strings.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/leader_racks.h"
 #include "common/metadata/mirror.h"
@@ -57,7 +58,7 @@ UsedTopics UsedTopicsOf(const Image& image) {
     auto at = image.configs.LowerBound({scope, "", ""});
     for (; at != image.configs.end() && at->first.scope == scope; ++at) {
       if (at->first.key.ends_with(metadata::kDeadLetterTopicKey))
-        used[std::string(metadata::Trimmed(at->second))].set_gets_dead_letters(true);
+        used[std::string(Trimmed(at->second))].set_gets_dead_letters(true);
     }
   }
   return used;

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/edge/refusal_status.h"
 #include "common/gateway/json_response.h"
 #include "common/http/url.h"
@@ -54,7 +55,7 @@ std::optional<http::Response> CheckOrigin(const Config& config, const http::Requ
 }
 
 std::optional<http::Response> CheckContentType(const http::Request& request) {
-  std::string type = http::LowerCase(request.Header("content-type"));
+  std::string type = LowerCase(request.Header("content-type"));
   type = type.substr(0, type.find_first_of("; \t"));
   if (request.method != "POST" || type == "application/json") return std::nullopt;
   return gateway::ErrorResponse(415, "a POST needs the header Content-Type: application/json");

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/edge/refusal_status.h"
 #include "common/gateway/gateway.h"
 #include "common/gateway/json_response.h"
@@ -46,7 +47,7 @@ bool IsOidcCallback(const http::Request& request) {
 }
 
 bool AcceptsGzip(const http::Request& request) {
-  std::string accepted = http::LowerCase(request.Header("accept-encoding"));
+  std::string accepted = LowerCase(request.Header("accept-encoding"));
   std::erase(accepted, ' ');
   return std::ranges::any_of(std::views::split(accepted, ','), [](const auto& part) {
     const std::string_view coding(part);

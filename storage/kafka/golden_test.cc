@@ -7,7 +7,7 @@
 #include <map>
 #include <sstream>
 
-#include "common/text/hex.h"
+#include "common/base/strings.h"
 #include "storage/kafka/testing/sample.h"
 
 namespace weir::kafka {

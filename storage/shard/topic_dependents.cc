@@ -6,6 +6,7 @@
 
 #include "common/access/grpc/rules/requirement.h"
 #include "common/base/concat.h"
+#include "common/base/strings.h"
 #include "common/host/sleep.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/mirror.h"
@@ -67,7 +68,7 @@ std::vector<Dependent> WritersAndRoutesOn(const access::AccessControl& access,
   const std::string dead_letters = "dead letters to " + topic.name;
   for (const auto& [setting, value] : image.configs) {
     if (!setting.key.ends_with(metadata::kDeadLetterTopicKey)) continue;
-    if (metadata::Trimmed(value) != topic.name) continue;
+    if (Trimmed(value) != topic.name) continue;
     if (setting.scope == metadata::ConfigScope::kCluster) {
       found.push_back({"configs/cluster", "by default, queues send their " + dead_letters});
     } else {

@@ -9,7 +9,7 @@
 #include <cstring>
 #include <sstream>
 
-#include "common/text/hex.h"
+#include "common/base/strings.h"
 #include "tests/fuzz/memory_meter.h"
 #include "tests/fuzz/mutation.h"
 

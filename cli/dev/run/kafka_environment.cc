@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/metadata/cluster_config_table.h"
 
@@ -113,7 +113,7 @@ Result<KafkaEnvironment> ReadKafkaEnvironment(Variables variables) {
   for (const auto& [variable, written] : variables) {
     if (variable == "CLUSTER_ID") read.ignored.push_back(variable);
     if (!variable.starts_with(kKafkaPrefix)) continue;
-    const std::string text(metadata::Trimmed(written));
+    const std::string text(Trimmed(written));
     const std::string name = SettingNameOf(variable);
     const std::string alias_of(metadata::TopicConfigOfBrokers(name));
     const std::string& key = alias_of.empty() ? name : alias_of;

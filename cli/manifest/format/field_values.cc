@@ -9,8 +9,8 @@
 #include "cli/manifest/format/setting.h"
 #include "cli/mirroring/source/source_settings.h"
 #include "cli/words/acl_words.h"
-#include "cli/words/joined.h"
 #include "cli/words/quantity.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/metadata/config_definition.h"
 #include "common/security/identity.h"
@@ -75,7 +75,7 @@ Result<Value> UrlIn(const std::string& text) {
   if (text.contains('@') || query.contains("SECRET") || query.contains("PASSWORD")) {
     return Invalid("must not contain a login: give the user and the password in their own keys");
   }
-  return Value{.shown = std::string(metadata::Trimmed(text))};
+  return Value{.shown = std::string(Trimmed(text))};
 }
 
 Result<Value> ListIn(const YamlNode& node, Key::Form form) {

@@ -5,8 +5,8 @@
 #include <cctype>
 
 #include "cli/words/acl_words.h"
-#include "cli/words/joined.h"
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/text/nearest.h"
 

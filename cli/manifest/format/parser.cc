@@ -17,7 +17,7 @@
 #include "cli/security/acl_arguments.h"
 #include "cli/security/quota_words.h"
 #include "cli/words/acl_words.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_name.h"

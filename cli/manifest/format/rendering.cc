@@ -9,7 +9,7 @@
 #include "cli/security/acl_arguments.h"
 #include "cli/security/quota_words.h"
 #include "cli/words/acl_words.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 #include "common/security/admin/messages.h"
 #include "common/security/identity.h"
 

@@ -7,8 +7,8 @@
 #include <span>
 #include <vector>
 
-#include "cli/words/joined.h"
 #include "cli/words/setting_units.h"
+#include "common/base/strings.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/group_config.h"
 #include "common/metadata/topic_config.h"
@@ -97,7 +97,7 @@ Result<Setting> NormalSetting(Kind kind, const std::string& key, std::string_vie
   const std::string& own_key = alias_of.empty() ? key : alias_of;
   const auto definition = DefinitionOf(kind, own_key);
   if (!definition) return std::unexpected(definition.error());
-  const auto bare = WithoutUnit(key, std::string(metadata::Trimmed(text)));
+  const auto bare = WithoutUnit(key, std::string(Trimmed(text)));
   if (!bare) return std::unexpected(bare.error());
   const std::string value = alias_of.empty() ? *bare : metadata::ValueOfBrokers(key, *bare);
   const auto valid = kind == Kind::kQueue || kind == Kind::kGroup

@@ -10,7 +10,7 @@
 #include "cli/manifest/format/setting.h"
 #include "cli/manifest/plan/planner.h"
 #include "cli/mirroring/source/pem_blocks.h"
-#include "cli/words/joined.h"
+#include "common/base/strings.h"
 
 namespace weir::cli::manifest {
 namespace {

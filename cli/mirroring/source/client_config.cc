@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "cli/mirroring/source/properties.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/http/url.h"
 
@@ -47,7 +48,7 @@ void ReadTlsKeys(const Properties& properties, ClientConfig& config) {
                                             "ssl.certificate.location", "ssl.keystore.location"});
   settings.key = PemOf(properties, {"ssl.keystore.key", "ssl.key.pem", "ssl.key.location"});
   const auto algorithm = properties.find("ssl.endpoint.identification.algorithm");
-  if ((algorithm != properties.end() && http::LowerCase(algorithm->second) != "https") ||
+  if ((algorithm != properties.end() && LowerCase(algorithm->second) != "https") ||
       ValueOf(properties, {"enable.ssl.certificate.verification"}) == "false") {
     config.warnings.emplace_back(
         "a mirror verifies the source's certificate and host name, although the file turns that "
@@ -86,7 +87,7 @@ Result<void> ReadSaslKeys(const Properties& properties, SourceSettings& settings
   all->insert(properties.begin(), properties.end());
   // The default is that of Kafka's clients, and is refused later unless an option replaces it.
   settings.mechanism = ValueOf(*all, {"sasl.mechanism", "sasl.mechanisms"}).value_or("GSSAPI");
-  if (http::LowerCase(*settings.mechanism) != "oauthbearer") {
+  if (LowerCase(*settings.mechanism) != "oauthbearer") {
     settings.user = ValueOf(*all, {"username", "sasl.username"});
     settings.password = ValueOf(*all, {"password", "sasl.password"});
     return {};
@@ -115,7 +116,7 @@ Result<void> ReadProtocolKeys(const Properties& properties, ClientConfig& config
                 "it has settings for SASL or TLS, but no security.protocol: add SASL_SSL, SSL or "
                 "SASL_PLAINTEXT");
   }
-  const std::string protocol = http::LowerCase(*given);
+  const std::string protocol = LowerCase(*given);
   constexpr std::string_view kProtocols[] = {"plaintext", "ssl", "sasl_plaintext", "sasl_ssl"};
   if (std::ranges::count(kProtocols, protocol) == 0) {
     return Fail(Error::Kind::kInvalid,

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "cli/mirroring/source/pem_blocks.h"
-#include "cli/words/joined.h"
 #include "cli/words/quantity.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/http/url.h"
 #include "common/input/bounded_read.h"
@@ -27,11 +27,11 @@ constexpr std::pair<MirrorSource::Mechanism, std::string_view> kSaslNames[] = {
 constexpr char kMechanismChoices[] = "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER";
 
 Result<MirrorSource::Mechanism> ParseMechanism(const std::string& text) {
-  std::string name = http::LowerCase(text);
+  std::string name = LowerCase(text);
   std::ranges::replace(name, '_', '-');
   if (name.empty() || name == "none") return MirrorSource::MECHANISM_UNSPECIFIED;
   for (const auto& [mechanism, known] : kSaslNames) {
-    if (http::LowerCase(known) == name) return mechanism;
+    if (LowerCase(known) == name) return mechanism;
   }
   return Fail(Error::Kind::kInvalid, "a mirror cannot log in with the mechanism " +
                                          flags::Printable(text) + "; use " + kMechanismChoices);

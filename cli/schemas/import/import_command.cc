@@ -12,10 +12,10 @@
 #include "cli/schemas/import/importer.h"
 #include "cli/schemas/import/source_reader.h"
 #include "cli/schemas/schema_words.h"
+#include "common/base/strings.h"
 #include "common/host/endpoint.h"
 #include "common/host/posix/system_clock.h"
 #include "common/host/work.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::cli {
 namespace {
@@ -45,7 +45,7 @@ Result<std::string> AuthorizationOf(const ImportOptions& options) {
       options.user.empty() ? ReadSecretFile(options.token_file) : SourcePassword(options);
   if (!secret) return secret;
   if (options.user.empty()) return "Bearer " + *secret;
-  return "Basic " + security::EncodeBase64(options.user + ":" + *secret);
+  return "Basic " + EncodeBase64(options.user + ":" + *secret);
 }
 
 Result<SourceAccess> AccessOf(const Common& common, const ImportOptions& options) {

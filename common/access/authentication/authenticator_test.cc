@@ -15,10 +15,10 @@
 #include "common/access/authentication/login_queue.h"
 #include "common/access/authentication/login_throttle.h"
 #include "common/access/authentication/sasl_exchange.h"
+#include "common/base/strings.h"
 #include "common/host/tls.h"
 #include "common/security/jwt/key_set.h"
 #include "common/security/jwt/testing/token_signer.h"
-#include "common/security/sasl/base64.h"
 #include "common/security/sasl/scram_keys.h"
 #include "common/security/sasl/testing/scram_passwords.h"
 #include "tests/sim/world.h"
@@ -74,7 +74,7 @@ class AuthenticatorTest : public testing::Test, private IdentityProviders, priva
   }
 
   static host::Caller Basic(const std::string& credentials, const std::string& address = "a:1") {
-    return {.address = address, .authorization = "Basic " + security::EncodeBase64(credentials)};
+    return {.address = address, .authorization = "Basic " + EncodeBase64(credentials)};
   }
   std::string Token(const TokenSigner& signer) const {
     return signer.Sign(R"({"iss":"idp","aud":"weir","sub":"carol","iat":1,"exp":)" +
@@ -264,7 +264,7 @@ TEST_F(AuthenticatorTest, ADelegationTokenLogsInAsItsOwnerUntilItExpires) {
   image_.security.tokens.Set("forged", {.owner = "Node:1", .expires_at = expiry});
   authenticator_.Publish(image_);
   const auto password = [](const std::string& id) {
-    return security::EncodeBase64(security::DelegationTokenHmac("token secret", id));
+    return EncodeBase64(security::DelegationTokenHmac("token secret", id));
   };
   const Login login = ScramLogin("id", password("id"), true);
   ASSERT_EQ(Outcome(login), "User:bob");

@@ -4,16 +4,14 @@
 #include <memory>
 #include <utility>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/scram_keys.h"
 
 namespace weir::access {
 
 using security::ScramMechanism;
 
-std::string NewNonce(host::Random& random) {
-  return security::EncodeBase64Url(random.NextBytes(24));
-}
+std::string NewNonce(host::Random& random) { return EncodeBase64Url(random.NextBytes(24)); }
 
 void PasswordVerifier::Verify(const std::string& address, security::PasswordLogin login,
                               Verified done) {

@@ -14,9 +14,9 @@
 #include "common/api/changes.h"
 #include "common/base/excerpt.h"
 #include "common/base/ids.h"
+#include "common/base/strings.h"
 #include "common/codec/message.h"
 #include "common/edge/refusal_status.h"
-#include "common/text/hex.h"
 
 namespace weir::access {
 namespace {

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/host/endpoint.h"
 #include "common/http/url.h"
@@ -356,7 +357,7 @@ std::vector<std::string> ReadHostNames(FlagReader& flags, const ProcessDescripti
   endpoints.insert(endpoints.end(), process.other_endpoints.begin(), process.other_endpoints.end());
   std::vector<std::string> names;
   for (const host::Endpoint& endpoint : endpoints) {
-    std::string name = http::LowerCase(host::HostOf(endpoint));
+    std::string name = LowerCase(host::HostOf(endpoint));
     if (name.ends_with('.')) name.pop_back();
     if (!name.empty() && std::ranges::count(names, name) == 0) names.push_back(std::move(name));
   }

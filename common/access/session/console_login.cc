@@ -10,11 +10,11 @@
 #include "common/access/grpc/login.h"
 #include "common/access/session/cookies.h"
 #include "common/access/session/oidc_client.h"
+#include "common/base/strings.h"
 #include "common/edge/refusal_status.h"
 #include "common/gateway/json_response.h"
 #include "common/host/tls.h"
 #include "common/security/jwt/json_object.h"
-#include "common/security/sasl/base64.h"
 #include "common/security/sasl/messages.h"
 
 namespace weir::access {
@@ -59,7 +59,7 @@ Result<std::string> BasicAuthorizationOf(const Bytes& body) {
     return Fail(Error::Kind::kInvalid,
                 "a user name with a colon cannot log in over HTTP; write alice, not User:alice");
   }
-  return "Basic " + security::EncodeBase64(user + ":" + password);
+  return "Basic " + EncodeBase64(user + ":" + password);
 }
 
 std::string ParameterOf(const http::Request& request, std::string_view name) {
@@ -275,7 +275,7 @@ http::Response ConsoleLogin::ConcludeOidc(const http::Request& request, const Oi
 void ConsoleLogin::OpenSession(const http::Request& request, const host::Caller& caller,
                                std::string_view mechanism, http::Response& response) {
   CloseSessions(request);
-  const std::string id = security::EncodeBase64Url(host_.random.NextBytes(kSessionIdBytes));
+  const std::string id = EncodeBase64Url(host_.random.NextBytes(kSessionIdBytes));
   sessions_.Add(id, {caller.identity, PasswordKeysOf(*caller.identity, guard_.image())},
                 host_.clock.Now());
   security_.audit.Record(LoginEvent{caller, mechanism, "", ""});

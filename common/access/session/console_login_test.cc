@@ -10,8 +10,8 @@
 #include <variant>
 
 #include "common/access/session/console_login_fixture.h"
+#include "common/base/strings.h"
 #include "common/host/tls.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::access {
 namespace {
@@ -118,7 +118,7 @@ TEST_F(ConsoleLoginTest, PrefersTheHeaderToTheCookieAndTheCookieToTheCertificate
   EXPECT_EQ(Principal(), "User:CN=bob");
   LogInAs("alice", "secret");
   EXPECT_EQ(Principal(), "User:alice");
-  caller_.authorization = "Basic " + security::EncodeBase64("alice:a guess");
+  caller_.authorization = "Basic " + EncodeBase64("alice:a guess");
   EXPECT_EQ(Principal(), kRefused);
 }
 

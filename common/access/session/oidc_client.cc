@@ -4,7 +4,7 @@
 #include <charconv>
 #include <utility>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/principal.h"
 #include "common/security/sasl/scram_keys.h"
 
@@ -43,7 +43,7 @@ void OidcClient::Start(const std::string& address, std::string redirect_uri, std
   Discover(address, [this, redirect_uri = std::move(redirect_uri), view = std::move(view),
                      done = std::move(done)](const Result<OidcProvider>& provider) mutable {
     if (!provider) return done(std::unexpected(provider.error()));
-    const std::string state = security::EncodeBase64Url(host_.random.NextBytes(24));
+    const std::string state = EncodeBase64Url(host_.random.NextBytes(24));
     done(Redirect{AuthorizationUrl(*provider, AttemptOf(state, redirect_uri)),
                   CookieOf(state, view)});
   });
@@ -138,8 +138,8 @@ void OidcClient::Poll(std::unique_ptr<IssuerCall> call, Fetched done) {
 }
 
 std::string OidcClient::Sign(std::string_view purpose, std::string_view text) const {
-  return security::EncodeBase64Url(security::Hmac(security::ScramMechanism::kSha256, key_,
-                                                  std::string(purpose) + ":" + std::string(text)));
+  return EncodeBase64Url(security::Hmac(security::ScramMechanism::kSha256, key_,
+                                        std::string(purpose) + ":" + std::string(text)));
 }
 
 OidcAttempt OidcClient::AttemptOf(const std::string& state, std::string redirect_uri) const {
@@ -153,8 +153,7 @@ OidcAttempt OidcClient::AttemptOf(const std::string& state, std::string redirect
 // STATE.EXPIRY.VIEW.SIGNATURE
 std::string OidcClient::CookieOf(const std::string& state, std::string_view view) const {
   const int64_t expiry_ms = host_.clock.WallNow().ms + kLoginTimeMax / std::chrono::milliseconds(1);
-  const std::string text =
-      state + "." + std::to_string(expiry_ms) + "." + security::EncodeBase64Url(view);
+  const std::string text = state + "." + std::to_string(expiry_ms) + "." + EncodeBase64Url(view);
   return text + "." + Sign("cookie", text);
 }
 
@@ -171,7 +170,7 @@ std::optional<std::string> OidcClient::ViewIn(std::string_view cookie,
   int64_t expiry_ms = 0;
   std::from_chars(text.begin() + state.size() + 1, text.end(), expiry_ms);
   if (host_.clock.WallNow().ms >= expiry_ms) return std::nullopt;
-  return security::DecodeBase64Url(text.substr(text.rfind('.') + 1));
+  return DecodeBase64Url(text.substr(text.rfind('.') + 1));
 }
 
 }  // namespace weir::access

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/http/url.h"
 #include "common/security/jwt/json_object.h"
-#include "common/security/sasl/base64.h"
 #include "common/security/sasl/principal.h"
 #include "common/security/sasl/scram_keys.h"
 
@@ -74,8 +74,8 @@ Result<OidcProvider> ParseDiscovery(std::string_view document, std::string_view 
 }
 
 std::string AuthorizationUrl(const OidcProvider& provider, const OidcAttempt& attempt) {
-  const std::string challenge = security::EncodeBase64Url(
-      security::Hash(security::ScramMechanism::kSha256, attempt.code_verifier));
+  const std::string challenge =
+      EncodeBase64Url(security::Hash(security::ScramMechanism::kSha256, attempt.code_verifier));
   const std::string& endpoint = provider.authorization_endpoint;
   return endpoint + (endpoint.contains('?') ? "&" : "?") +
          FormOf({{"response_type", "code"},
@@ -100,9 +100,8 @@ IssuerRequest TokenRequest(const OidcProvider& provider, const OidcAttempt& atte
     if (!client_secret.empty()) form.emplace_back("client_secret", client_secret);
   } else {
     // RFC 6749, section 2.3.1: both parts are form-encoded first.
-    request.authorization =
-        "Basic " + security::EncodeBase64(http::PercentEncoded(attempt.client_id) + ":" +
-                                          http::PercentEncoded(client_secret));
+    request.authorization = "Basic " + EncodeBase64(http::PercentEncoded(attempt.client_id) + ":" +
+                                                    http::PercentEncoded(client_secret));
   }
   request.form = FormOf(form);
   return request;
@@ -117,8 +116,8 @@ Result<std::string> ParseTokenResponse(std::string_view document) {
 
 Result<void> CheckIdToken(std::string_view token, const OidcAttempt& attempt) {
   token = token.substr(0, token.rfind('.'));
-  const auto claims = security::DecodeBase64Url(token.substr(token.find('.') + 1))
-                          .and_then(security::ParseJsonObject);
+  const auto claims =
+      DecodeBase64Url(token.substr(token.find('.') + 1)).and_then(security::ParseJsonObject);
   if (!claims || StringOf(*claims, "nonce") != attempt.nonce) {
     return Unusable("the ID token's nonce is not that of this login");
   }

@@ -10,8 +10,8 @@
 #include "common/access/session/console_login_fixture.h"
 #include "common/access/session/oidc_client.h"
 #include "common/access/session/oidc_messages.h"
+#include "common/base/strings.h"
 #include "common/security/jwt/json_object.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::access {
 namespace {
@@ -85,9 +85,9 @@ TEST_F(OidcLogin, ReturnsToTheViewAsTheTokensUserUntilTheTokenExpires) {
   EXPECT_THAT(Audited(), HasSubstr(R"("listener":"console","action":"OIDC")"));
 
   const IssuerRequest& exchange = issuer_.requests.back();
-  EXPECT_EQ(exchange.authorization, "Basic " + security::EncodeBase64("console:hush%2Bhush"));
-  EXPECT_EQ(security::EncodeBase64Url(security::Hash(security::ScramMechanism::kSha256,
-                                                     ValueIn(exchange.form, "code_verifier"))),
+  EXPECT_EQ(exchange.authorization, "Basic " + EncodeBase64("console:hush%2Bhush"));
+  EXPECT_EQ(EncodeBase64Url(security::Hash(security::ScramMechanism::kSha256,
+                                           ValueIn(exchange.form, "code_verifier"))),
             ValueIn(url, "code_challenge"));
   world_.RunFor(std::chrono::seconds(131));
   EXPECT_EQ(Principal(), kRefused);

@@ -7,7 +7,7 @@
 
 #include "common/access/session/cookies.h"
 #include "common/access/session/oidc_messages.h"
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "tests/fuzz/target.h"
 
 namespace weir::fuzz {
@@ -32,7 +32,7 @@ void Feed(std::string_view input) {
   }
   if (const auto token = access::ParseTokenResponse(input)) CHECK(!token->empty());
   CHECK(!access::CheckIdToken(input, attempt));
-  CHECK(!access::CheckIdToken("e30." + security::EncodeBase64Url(input) + ".AA", attempt));
+  CHECK(!access::CheckIdToken("e30." + EncodeBase64Url(input) + ".AA", attempt));
 }
 
 }  // namespace

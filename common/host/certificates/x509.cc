@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
-#include "common/text/hex.h"
+#include "common/base/strings.h"
 
 namespace weir::host {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/schema/avro/avro_fixture.h"
-#include "common/text/hex.h"
 
 namespace weir::schema::avro {
 namespace {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/http/url.h"
 #include "common/schema/schema_json.h"
 
@@ -50,7 +51,7 @@ std::string TextOrEmpty(const Json& json) {
 }
 
 std::optional<admin::Schema::Type> TypeNamed(const Json& named) {
-  const std::string name = named.is_null() ? "avro" : http::LowerCase(TextOrEmpty(named));
+  const std::string name = named.is_null() ? "avro" : LowerCase(TextOrEmpty(named));
   if (name == "avro") return admin::Schema::TYPE_AVRO;
   if (name == "protobuf") return admin::Schema::TYPE_PROTOBUF;
   if (name == "json") return admin::Schema::TYPE_JSON;

@@ -10,9 +10,9 @@
 #include <memory>
 #include <random>
 
+#include "common/base/strings.h"
 #include "common/schema/protobuf/payload/wire.h"
 #include "common/schema/protobuf/schemas_fixture.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::schema::protobuf {
 namespace {
@@ -107,7 +107,7 @@ class DynamicJudge {
  public:
   explicit DynamicJudge(std::string_view text) : schema_(MustParse(text)) {
     pb::FileDescriptorProto file;
-    CHECK(file.ParseFromString(security::DecodeBase64(schema_->SerializedText()).value()));
+    CHECK(file.ParseFromString(DecodeBase64(schema_->SerializedText()).value()));
     prototype_ = factory_.GetPrototype(pool_.BuildFile(file)->message_type(0));
   }
 

@@ -5,9 +5,9 @@
 
 #include <array>
 
+#include "common/base/strings.h"
 #include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/schemas_fixture.h"
-#include "common/security/sasl/base64.h"
 #include "tests/fuzz/target.h"
 
 namespace weir::fuzz {
@@ -88,7 +88,7 @@ std::string Seed(Kind kind, size_t schema_index, std::string_view bytes) {
 }
 
 std::string DescriptorBytes(std::string_view text) {
-  return security::DecodeBase64(MustParse(text)->SerializedText()).value();
+  return DecodeBase64(MustParse(text)->SerializedText()).value();
 }
 
 }  // namespace
@@ -110,7 +110,7 @@ Target MakeTarget() {
     const schema::Schema& type = *schemas[choice / kKinds % schemas.size()];
     input.remove_prefix(1);
     if (choice % kKinds == kSource) FeedSchema(type, input);
-    if (choice % kKinds == kDescriptor) FeedSchema(type, security::EncodeBase64(input));
+    if (choice % kKinds == kDescriptor) FeedSchema(type, EncodeBase64(input));
     if (choice % kKinds == kPayload) FeedPayload(type, input);
     if (choice % kKinds == kJson) FeedJson(type, input);
   };

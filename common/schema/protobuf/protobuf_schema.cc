@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/concat.h"
+#include "common/base/strings.h"
 #include "common/pattern/json_reader.h"
 #include "common/schema/protobuf/compatibility.h"
 #include "common/schema/protobuf/payload/json_decoder.h"
@@ -21,7 +22,6 @@
 #include "common/schema/protobuf/source/linker.h"
 #include "common/schema/protobuf/source/source_printer.h"
 #include "common/schema/protobuf/source/table_builder.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::schema::protobuf {
 namespace {
@@ -69,7 +69,7 @@ class ProtobufSchema final : public Schema {
     return names;
   }
   Checked<void> CheckAsNew() const override { return file_.options; }
-  std::string SerializedText() const override { return security::EncodeBase64(file_.descriptor); }
+  std::string SerializedText() const override { return EncodeBase64(file_.descriptor); }
 
   std::string RecordName(MessageIndexes indexes) const override {
     const Checked<const MessageType*> type = file_.types.Resolve(indexes);
@@ -253,7 +253,7 @@ Checked<std::string> SerializeUnlinked(std::string_view text) {
   if (!file) return std::unexpected(file.error());
   protobuf::DropCustomOptions(**file);
   (*file)->proto.set_name("default");
-  return security::EncodeBase64((*file)->proto.SerializeAsString());
+  return EncodeBase64((*file)->proto.SerializeAsString());
 }
 
 }  // namespace weir::schema

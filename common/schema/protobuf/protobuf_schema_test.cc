@@ -7,8 +7,8 @@
 #include <google/protobuf/text_format.h>
 #include <gtest/gtest.h>
 
+#include "common/base/strings.h"
 #include "common/schema/protobuf/schemas_fixture.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::schema {
 namespace {
@@ -31,7 +31,7 @@ std::string LimitError(std::string_view text) {
 }
 
 std::string Base64Of(const FileDescriptorProto& file) {
-  return security::EncodeBase64(file.SerializeAsString());
+  return EncodeBase64(file.SerializeAsString());
 }
 
 std::string Base64Of(const std::string& text_format) {
@@ -42,7 +42,7 @@ std::string Base64Of(const std::string& text_format) {
 
 FileDescriptorProto DescriptorOf(const SchemaPtr& schema) {
   FileDescriptorProto file;
-  CHECK(file.ParseFromString(security::DecodeBase64(schema->SerializedText()).value()));
+  CHECK(file.ParseFromString(DecodeBase64(schema->SerializedText()).value()));
   return file;
 }
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/security/jwt/json_object.h"
-#include "common/security/sasl/base64.h"
 #include "common/security/sasl/messages.h"
 #include "common/security/sasl/principal.h"
 

@@ -6,8 +6,8 @@
 
 #include <string>
 
+#include "common/base/strings.h"
 #include "common/security/jwt/testing/token_signer.h"
-#include "common/security/sasl/base64.h"
 #include "common/security/sasl/scram_keys.h"
 
 namespace weir::security {

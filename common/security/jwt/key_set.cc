@@ -15,8 +15,8 @@
 #include <string>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/security/jwt/json_object.h"
-#include "common/security/sasl/base64.h"
 #include "common/security/sasl/octets.h"
 #include "common/security/sasl/principal.h"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/principal.h"
 
 namespace weir::security {

@@ -6,25 +6,12 @@
 
 #include <string>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 
 namespace weir::security {
 namespace {
 
 using std::string_literals::operator""s;
-
-TEST(Base64, RoundTripsAndRejectsEveryOtherSpelling) {
-  EXPECT_EQ(EncodeBase64("fo"), "Zm8=");
-  EXPECT_EQ(EncodeBase64Url("\xfb\xff"), "-_8");
-  for (const std::string& bytes : {""s, "f"s, "fo"s, "foo"s, "\0\0"s, "\xfb\xff"s}) {
-    EXPECT_EQ(DecodeBase64(EncodeBase64(bytes)), bytes);
-    EXPECT_EQ(DecodeBase64Url(EncodeBase64Url(bytes)), bytes);
-  }
-  for (const char* text : {"Zm8", "Zm9=", "Z===", "====", "    ", " Zm8=   ", "Zg==Zg==", "-_8="}) {
-    EXPECT_EQ(DecodeBase64(text), std::nullopt) << text;
-  }
-  for (const char* text : {"Zm8=", "+/8", "Z"}) EXPECT_FALSE(DecodeBase64Url(text)) << text;
-}
 
 TEST(ScramMessages, UnescapeTheNameAndIgnoreUnknownExtensions) {
   const auto first = ParseScramClientFirst("n,a=a=2Cb=3D,n=a=2Cb=3D,r=xyz,other=1,tokenauth=true");

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/messages.h"
 #include "common/security/sasl/principal_rules.h"
 #include "common/security/sasl/scram_server.h"
@@ -41,8 +41,8 @@ void Feed(std::string_view input) {
   if (const auto plain = security::ParsePlain(input)) CHECK(!plain->password.empty());
   if (const auto bearer = security::ParseOAuthBearer(input)) CHECK(!bearer->token.empty());
   if (const auto header = security::ParseAuthorization(input)) CHECK(input.contains(' '));
-  if (const auto bytes = security::DecodeBase64Url(input)) {
-    CHECK_EQ(security::EncodeBase64Url(*bytes), input);
+  if (const auto bytes = DecodeBase64Url(input)) {
+    CHECK_EQ(EncodeBase64Url(*bytes), input);
   }
   if (const auto rules = security::CertificateRules::Parse(first)) {
     CheckPrincipal(rules->PrincipalOf(second));
@@ -56,7 +56,7 @@ void Feed(std::string_view input) {
 
 Target MakeTarget() {
   return {.seeds = {"n,,n=a=2Cb,r=client,tokenauth=true\nc=biws,r=clientserver,p=" +
-                        security::EncodeBase64(std::string(32, 'p')),
+                        EncodeBase64(std::string(32, 'p')),
                     "alice\0alice\0password"s, "n,a=alice,\1auth=Bearer x.y.z\1key=value\1\1",
                     "Basic YWxpY2U6cHc=", "Bearer x.y.z", "YWxpY2U6cHc",
                     "RULE:^CN=(.*?),OU=(.*)$/$1@$2/L,DEFAULT\nCN=Alice,OU=Ops",

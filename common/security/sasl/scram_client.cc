@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/scram_keys.h"
 
 namespace weir::security {

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/principal.h"
 #include "common/security/sasl/scram_keys.h"
 

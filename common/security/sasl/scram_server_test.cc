@@ -5,8 +5,8 @@
 
 #include <string>
 
+#include "common/base/strings.h"
 #include "common/security/sasl/accounts.h"
-#include "common/security/sasl/base64.h"
 #include "common/security/sasl/testing/scram_passwords.h"
 
 namespace weir::security {

@@ -4,10 +4,10 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/codec/message.h"
 #include "common/metadata/security_records.h"
 #include "common/security/admin/names.h"
-#include "common/text/hex.h"
 
 namespace weir::service {
 namespace {

@@ -7,7 +7,7 @@
 #include <random>
 #include <string>
 
-#include "common/text/hex.h"
+#include "common/base/strings.h"
 #include "storage/compaction/core/key_hash.h"
 #include "storage/compaction/core/throttle.h"
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/http/url.h"
-#include "common/security/sasl/base64.h"
 #include "common/security/sasl/scram_keys.h"
 #include "storage/kafka/client/responses.h"
 #include "storage/kafka/schema/sasl_authenticate.h"
@@ -57,7 +57,7 @@ host::OutboundRequest TokenRequestOf(const Login& login) {
       login.token_scope.empty() ? "" : "&scope=" + http::PercentEncoded(login.token_scope);
   return {
       .url = login.token_url,
-      .headers = {"Authorization: Basic " + security::EncodeBase64(credentials),
+      .headers = {"Authorization: Basic " + EncodeBase64(credentials),
                   "Content-Type: application/x-www-form-urlencoded", "Accept: application/json"},
       .body = "grant_type=client_credentials" + scope,
       .tls = login.token_tls,
@@ -149,7 +149,7 @@ host::Task<Answer<void>> SaslLogin::LogInWithPlain(std::shared_ptr<BrokerConnect
 host::Task<Answer<void>> SaslLogin::LogInWithScram(std::shared_ptr<BrokerConnection> connection,
                                                    ScramMechanism mechanism) {
   security::ScramClient scram(mechanism, login_.user,
-                              security::EncodeBase64Url(host_.random.NextBytes(kNonceBytes)));
+                              EncodeBase64Url(host_.random.NextBytes(kNonceBytes)));
   const auto first = co_await Step(connection, scram.First());
   if (!first) co_return std::unexpected(first.error());
   const auto challenge = scram.ReadChallenge(*first);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/scram_keys.h"
 #include "common/security/sasl/scram_server.h"
 #include "common/security/sasl/testing/scram_passwords.h"
@@ -137,8 +137,7 @@ TEST_F(KafkaLogin, ConnectionsShareATokenUntilItIsOldOrRejected) {
   EXPECT_EQ(TextOf(Run(client.Connect("a:9092"))), "ok");
   EXPECT_THAT(presented_, ElementsAre("t1", "t1", "t1", "t2", "t2", "t3"));
   EXPECT_EQ(token_requests_[0].body, "grant_type=client_credentials&scope=read%20all");
-  EXPECT_EQ(token_requests_[0].headers[0],
-            "Authorization: Basic " + security::EncodeBase64("app:se%3Acret"));
+  EXPECT_EQ(token_requests_[0].headers[0], "Authorization: Basic " + EncodeBase64("app:se%3Acret"));
 }
 
 TEST_F(KafkaLogin, WithoutAUrlThePasswordIsTheToken) {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/schema/avro/avro_schema.h"
-#include "common/text/hex.h"
 
 namespace weir::schema {
 namespace {

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/schema/protobuf/protobuf_schema.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::schema {
 namespace {
@@ -43,7 +43,7 @@ Checked<Words> Parse(const Words& words, const std::string& text, Schemas& schem
 
 Checked<Words> Run(const Words& words, Schemas& schemas) {
   CHECK_GE(words.size(), 3U);
-  const std::string input = security::DecodeBase64(words[2]).value();
+  const std::string input = DecodeBase64(words[2]).value();
   if (words[0] == "parse") return Parse(words, input, schemas);
   const Schema& schema = *schemas.at(words[1]);
   if (words[0] == "decode") {
@@ -66,7 +66,7 @@ int main() {
     const auto result = weir::schema::Run(weir::schema::Split(line), schemas);
     std::cout << (result ? "ok" : "error");
     for (const std::string& word : result ? *result : std::vector{result.error().ToString()}) {
-      std::cout << "," << weir::security::EncodeBase64(word);
+      std::cout << "," << weir::EncodeBase64(word);
     }
     std::cout << std::endl;
   }

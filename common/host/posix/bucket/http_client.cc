@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/host/endpoint.h"
 #include "common/host/posix/bucket/protocol/credentials.h"
@@ -149,7 +150,7 @@ class HttpClient::Transfer {
     const std::string_view line(bytes, size);
     const size_t colon = line.find(':');
     if (colon != std::string_view::npos && self.response_.headers.size() < kResponseHeadersMax) {
-      self.response_.headers[http::LowerCase(line.substr(0, colon))] =
+      self.response_.headers[LowerCase(line.substr(0, colon))] =
           flags::Unquoted(line.substr(colon + 1));
     }
     return size;

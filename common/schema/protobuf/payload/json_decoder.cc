@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/schema/limits.h"
 #include "common/schema/protobuf/payload/field_mask.h"
 #include "common/schema/protobuf/payload/legible.h"
@@ -13,7 +14,6 @@
 #include "common/schema/protobuf/payload/scalar_text.h"
 #include "common/schema/protobuf/payload/validator.h"
 #include "common/schema/time_text.h"
-#include "common/security/sasl/base64.h"
 #include "common/text/utf8.h"
 
 namespace weir::schema::protobuf {
@@ -125,7 +125,7 @@ void JsonDecoder::WriteAny(std::string_view type_url, std::string_view bytes, in
   if (type == nullptr || depth >= kPayloadDepthMax ||
       !ValidateMessage(*type, bytes, kPayloadDepthMax - depth - 1)) {
     out_ += R"(,"@value":)";
-    WriteQuoted(security::EncodeBase64(bytes));
+    WriteQuoted(EncodeBase64(bytes));
   } else if (type->well_known == WellKnown::kNone) {
     WriteMembers(*type, MessageView(*type, {&packed, 1}), depth + 1);
   } else {
@@ -153,7 +153,7 @@ void JsonDecoder::WriteMembers(const MessageType& type, const MessageView& view,
   if (!is_exact_ || view.unknown_fields().empty()) return;
   WriteComma();
   out_ += R"("@unknown":)";
-  WriteQuoted(security::EncodeBase64(view.unknown_fields()));
+  WriteQuoted(EncodeBase64(view.unknown_fields()));
 }
 
 void JsonDecoder::WriteField(const Field& field, Occurrences values, int depth) {
@@ -196,10 +196,10 @@ void JsonDecoder::WriteScalar(const Field& field, Occurrences value) {
     case FieldType::kString:
       if (!is_exact_ || field.is_utf8_checked || IsUtf8(BytesOf(value)))
         return AppendLegibleString(BytesOf(value), out_);
-      out_ += R"({"@value":")" + security::EncodeBase64(BytesOf(value)) + "\"}";
+      out_ += R"({"@value":")" + EncodeBase64(BytesOf(value)) + "\"}";
       return;
     case FieldType::kBytes:
-      return WriteQuoted(security::EncodeBase64(BytesOf(value)));
+      return WriteQuoted(EncodeBase64(BytesOf(value)));
     case FieldType::kEnum:
       return WriteEnum(*field.enumeration, BitsOf(value));
     case FieldType::kFloat:

@@ -8,7 +8,7 @@
 #include <cmath>
 #include <limits>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 
 namespace weir::schema::protobuf {
 namespace {
@@ -141,7 +141,7 @@ std::optional<std::string> ParseBase64(std::string_view text) {
   std::ranges::replace(standard, '-', '+');
   std::ranges::replace(standard, '_', '/');
   standard.append((4 - text.size() % 4) % 4, '=');
-  return security::DecodeBase64(standard);
+  return DecodeBase64(standard);
 }
 
 }  // namespace weir::schema::protobuf

@@ -10,7 +10,7 @@
 
 #include <utility>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/octets.h"
 
 namespace weir::security {

@@ -2,6 +2,7 @@
 #include "controller/features/mirroring/core/local_writers.h"
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/metadata/config_definition.h"
 #include "common/metadata/route.h"
 #include "common/metadata/share_config.h"
@@ -29,7 +30,7 @@ LocalWriters DeadLetterWriters(const metadata::Image& image) {
     const bool is_default =
         setting.scope == metadata::ConfigScope::kCluster && setting.key == default_key;
     if (!is_default && setting.key != metadata::kDeadLetterTopicKey) continue;
-    const std::string topic(metadata::Trimmed(value));
+    const std::string topic(Trimmed(value));
     if (!metadata::FindDeadLetterTopic(image, topic)) continue;
     const std::string owner =
         is_default ? "the cluster" : "group " + Excerpt(setting.resource, metadata::kTopicNameMax);

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/metadata/topic_config.h"
-#include "common/text/hex.h"
 #include "proto/node/mirror_comparison.pb.h"
 #include "storage/features/mirroring/compare/local_log.h"
 #include "storage/features/mirroring/compare/methods.h"

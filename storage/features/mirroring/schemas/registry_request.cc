@@ -3,11 +3,11 @@
 
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/host/outbound.h"
 #include "common/http/url.h"
 #include "common/metadata/config_definition.h"
 #include "common/schema/import/source_documents.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::mirror {
 namespace {
@@ -44,7 +44,7 @@ host::Task<Answer<std::string>> GetFromRegistry(host::Host host, admin::v1::Mirr
   if (!source.schema_registry_user().empty()) {
     const std::string login =
         source.schema_registry_user() + ":" + secrets.schema_registry_password();
-    request.headers.push_back("Authorization: Basic " + security::EncodeBase64(login));
+    request.headers.push_back("Authorization: Basic " + EncodeBase64(login));
   }
   auto response = co_await host::Await<Result<host::OutboundResponse>>(
       [&](auto done) { host.outbound->Send(std::move(request), std::move(done)); });
@@ -61,7 +61,7 @@ host::Task<Answer<void>> ProbeRegistry(host::Host host, admin::v1::MirrorSource 
   const auto subjects =
       co_await GetFromRegistry(host, std::move(source), std::move(secrets), "subjects");
   if (!subjects) co_return std::unexpected(subjects.error());
-  if (metadata::Trimmed(*subjects).starts_with('[')) co_return Answer<void>();
+  if (Trimmed(*subjects).starts_with('[')) co_return Answer<void>();
   co_return Refuse(ErrorCode::kCorruptMessage,
                    "what responds at the registry's URL does not list subjects");
 }

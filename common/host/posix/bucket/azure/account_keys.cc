@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 #include <ranges>
 
+#include "common/base/strings.h"
 #include "common/flags/values.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::cloud::azure {
 namespace {
@@ -98,7 +98,7 @@ NamedValues::value_type ValueOfLine(const std::string& line) {
   if (at != std::string::npos && FieldNamed(name)) return {name, line.substr(at + 1)};
   if (line.contains("sig=")) return {"SasToken", line};
   constexpr size_t kKeyBytes = 64;
-  return {security::DecodeBase64(line).value_or("").size() == kKeyBytes ? "Key" : "", line};
+  return {DecodeBase64(line).value_or("").size() == kKeyBytes ? "Key" : "", line};
 }
 
 }  // namespace
@@ -123,7 +123,7 @@ Result<Credentials> CredentialsFrom(const NamedValues& values, const std::string
         "AZURE_STORAGE_SAS_TOKEN and AZURE_STORAGE_CONNECTION_STRING");
   }
   if (fields.contains(kSas)) return SasFrom(fields[kSas]);
-  if (security::DecodeBase64(fields[kKey])) return Credentials{.secret_access_key = fields[kKey]};
+  if (DecodeBase64(fields[kKey])) return Credentials{.secret_access_key = fields[kKey]};
   return BadKeys("its account key is not Base64; copy all 88 characters, with the == at the end");
 }
 

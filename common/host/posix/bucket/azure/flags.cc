@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/host/endpoint.h"
 #include "common/host/posix/bucket/azure/account_keys.h"
 #include "common/host/posix/bucket/azure/api.h"
@@ -16,7 +17,7 @@ namespace {
 
 bool IsName(const std::string& text, size_t size_max, std::string_view others) {
   return text.size() >= 3 && text.size() <= size_max && IsAlphanumericOr(text, others) &&
-         text == http::LowerCase(text);
+         text == LowerCase(text);
 }
 
 std::string TakeSegment(std::string_view& path) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/bucket/azure/shared_key.h"
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 #include "common/security/sasl/scram_keys.h"
 
 namespace weir::cloud::azure {
@@ -21,9 +21,9 @@ std::string SharedKeyAuthorization(const HttpRequest& request, const Resource& r
   }
   text += "/" + resource.account + resource.path;
   for (const auto& [name, value] : resource.query) text += "\n" + name + ":" + value;
-  const std::string signature = security::Hmac(security::ScramMechanism::kSha256,
-                                               security::DecodeBase64(key).value_or(""), text);
-  return "SharedKey " + resource.account + ":" + security::EncodeBase64(signature);
+  const std::string signature =
+      security::Hmac(security::ScramMechanism::kSha256, DecodeBase64(key).value_or(""), text);
+  return "SharedKey " + resource.account + ":" + EncodeBase64(signature);
 }
 
 }  // namespace weir::cloud::azure

@@ -8,7 +8,7 @@
 #include <memory>
 #include <utility>
 
-#include "common/security/sasl/base64.h"
+#include "common/base/strings.h"
 
 namespace weir::cloud {
 namespace {
@@ -40,7 +40,7 @@ HttpRequest CommonRequestFor(const Operation& operation, UploadChecksum checksum
   if (operation.kind == Operation::Kind::kPut) {
     request.headers["content-type"] = "application/octet-stream";
     const auto md5 = checksum == UploadChecksum::kMd5 ? Md5Of(operation.content) : std::nullopt;
-    if (md5) request.headers["content-md5"] = security::EncodeBase64(*md5);
+    if (md5) request.headers["content-md5"] = EncodeBase64(*md5);
   } else if (operation.kind == Operation::Kind::kList) {
     request.response_bytes_max = kListingBytesMax;
   } else if (const auto& range = operation.range) {

@@ -4,10 +4,10 @@
 #include <map>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/codec/big_endian.h"
 #include "common/codec/crc32c.h"
 #include "common/host/posix/bucket/s3/signature.h"
-#include "common/security/sasl/base64.h"
 
 namespace weir::cloud::s3 {
 namespace {
@@ -99,7 +99,7 @@ class S3Api final : public StoreApi {
     if (operation.kind == Operation::Kind::kPut) {
       parts.headers["x-amz-content-sha256"] = "UNSIGNED-PAYLOAD";
       if (checksum == UploadChecksum::kCrc32c) {
-        parts.headers[kCrc32cHeader] = security::EncodeBase64(Crc32cOf(operation.content));
+        parts.headers[kCrc32cHeader] = EncodeBase64(Crc32cOf(operation.content));
       }
     }
     http::BaseUrl endpoint = bucket.endpoint;
@@ -126,7 +126,7 @@ class S3Api final : public StoreApi {
       return Diagnosis{kInvalid, Remedy::kNone, "check --bucket_region and --bucket_endpoint"};
     }
     if (operation.kind == Operation::Kind::kPut && (status == 400 || status == 501) &&
-        (status == 501 || http::LowerCase(response.body).contains("checksum"))) {
+        (status == 501 || LowerCase(response.body).contains("checksum"))) {
       return Diagnosis{kInvalid, Remedy::kUseMd5};
     }
     if (status != 401 && status != 403) return std::nullopt;

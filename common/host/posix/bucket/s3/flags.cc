@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/host/posix/bucket/protocol/flag_values.h"
 #include "common/host/posix/bucket/s3/access_keys.h"
@@ -40,7 +41,7 @@ Result<void> ReadLocation(std::string_view text, BucketConfig& config) {
   text.remove_prefix(kScheme.size());
   config.name = text.substr(0, text.find('/'));
   if (config.name.size() < kNameBytesMin || config.name.size() > kNameBytesMax ||
-      !IsAlphanumericOr(config.name, ".-_") || config.name != http::LowerCase(config.name)) {
+      !IsAlphanumericOr(config.name, ".-_") || config.name != LowerCase(config.name)) {
     return BadFlag("--bucket: " + flags::Printable(config.name) +
                    " is not a bucket name, which has 3 to 63 lower-case letters, digits, dots and "
                    "hyphens");

@@ -5,8 +5,8 @@
 #include <ctime>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/security/sasl/scram_keys.h"
-#include "common/text/hex.h"
 
 namespace weir::cloud::s3 {
 namespace {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/http/url.h"
 #include "storage/features/mirroring/core/problem.h"
 
@@ -58,8 +59,8 @@ Answer<Address> ParseAddress(const std::string& word) {
   if (!is_valid) return invalid("must look like kafka-1:9092 or [2001:db8::1]:9092");
   if (parts->port.value_or(0) == 0) return invalid("needs a port, as in kafka-1:9092");
   const std::string host(parts->host);
-  return Address{http::LowerCase(parts->scheme), (parts->has_brackets ? "[" + host + "]" : host) +
-                                                     ":" + std::to_string(*parts->port)};
+  return Address{LowerCase(parts->scheme), (parts->has_brackets ? "[" + host + "]" : host) + ":" +
+                                               std::to_string(*parts->port)};
 }
 
 Answer<void> ApplyProtocol(const std::string& protocol, MirrorSource& source) {
@@ -127,7 +128,7 @@ Answer<void> NormalizeUrl(std::string_view field, std::string& url, bool may_hav
   url = Trimmed(url);
   if (url.empty()) return {};
   const size_t query_at = std::min(url.find('?'), url.size());
-  const std::string query = http::LowerCase(std::string_view(url).substr(query_at));
+  const std::string query = LowerCase(std::string_view(url).substr(query_at));
   if (url.contains('@') || query.contains("secret") || query.contains("password")) {
     return InvalidField(field, "must not contain credentials; give them in their own fields");
   }

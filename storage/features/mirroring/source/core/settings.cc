@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "common/base/strings.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"
 #include "storage/features/mirroring/core/filters.h"
@@ -27,7 +28,7 @@ SourceSettings WithCurrentNames(const admin::v1::MirrorSpec& spec, std::string_v
 }
 
 int64_t LimitIn(std::string_view value) {
-  const int64_t limit = metadata::ParseNumber(metadata::Trimmed(value)).value_or(-1);
+  const int64_t limit = metadata::ParseNumber(Trimmed(value)).value_or(-1);
   return limit < 0 ? INT64_MAX : limit;
 }
 
@@ -67,7 +68,7 @@ void AddLimitsOfHeldPolicy(const admin::v1::MirrorSpec& spec, std::string_view t
     if (own_policy.contains(word) || !policy->second.contains(word)) continue;
     if (source.contains(key) && LimitIn(source.at(key).value) < INT64_MAX &&
         CopiesSetting(spec, topic, key))
-      plan.held[key] = metadata::Trimmed(source.at(key).value);
+      plan.held[key] = Trimmed(source.at(key).value);
   }
 }
 
@@ -109,19 +110,19 @@ SettingsPlan PlanSettings(const admin::v1::MirrorSpec& spec, const metadata::Ima
       continue;
     }
     const std::string here = metadata::EffectiveTopicConfig(image, topic, name).value;
-    if (metadata::Trimmed(here) == metadata::Trimmed(setting.value)) {
+    if (Trimmed(here) == Trimmed(setting.value)) {
       if (NeedsPin(image, topic, name, setting)) plan.pins[name] = here;
       continue;
     }
     if (const auto valid = metadata::ValidateTopicConfig(name, setting.value); !valid) {
       plan.refused[name] = valid.error().message;
     } else if (!topic.is_nil() && DeletesMore(name, here, setting.value, policy)) {
-      plan.held[name] = metadata::Trimmed(setting.value);
+      plan.held[name] = Trimmed(setting.value);
       // Meanwhile the copy must not go on removing what the source now keeps.
       if (name == "cleanup.policy" && DeletesMore(name, setting.value, here, policy))
         plan.changes[name] = "";
     } else {
-      plan.changes[name] = metadata::Trimmed(setting.value);
+      plan.changes[name] = Trimmed(setting.value);
     }
   }
   AddLimitsOfHeldPolicy(spec, topic_name, own_policy, source, plan);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "storage/features/schemas/core/subject.h"
 #include "storage/features/schemas/rest/protocol/request_body.h"
 #include "storage/features/schemas/rest/protocol/scalars.h"
@@ -42,7 +43,7 @@ std::string Arguments::Context() { return ScopeOfContext(variables_.front()); }
 int32_t Arguments::Version() {
   if (variables_.size() < 2) return 0;
   const std::string_view text = variables_[1];
-  const int32_t version = http::LowerCase(text) == "latest" ? -1 : ParseInteger(text).value_or(0);
+  const int32_t version = LowerCase(text) == "latest" ? -1 : ParseInteger(text).value_or(0);
   if (version < 1 && version != -1) {
     Fail(Code::kInvalidVersion, "a version is 1 or more, or latest, not " + Quoted(text));
   }

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/http/url.h"
+#include "common/base/strings.h"
 
 namespace weir::registry::rest {
 
@@ -17,8 +17,7 @@ inline constexpr std::array<std::string_view, 3> kJsonTypes = {
     "application/json"};
 
 inline bool IsJsonType(std::string_view content_type) {
-  const std::string type =
-      http::LowerCase(content_type.substr(0, content_type.find_first_of("; ")));
+  const std::string type = LowerCase(content_type.substr(0, content_type.find_first_of("; ")));
   return std::ranges::count(kJsonTypes, type) > 0;
 }
 

@@ -3,7 +3,7 @@
 
 #include <charconv>
 
-#include "common/http/url.h"
+#include "common/base/strings.h"
 
 namespace weir::registry::rest {
 
@@ -16,7 +16,7 @@ std::optional<int32_t> ParseInteger(std::string_view text) {
 }
 
 std::optional<bool> ParseBoolean(std::string_view text) {
-  const std::string word = http::LowerCase(text);
+  const std::string word = LowerCase(text);
   return word == "true" || word == "false" ? std::optional(word == "true") : std::nullopt;
 }
 
@@ -29,10 +29,10 @@ std::string_view EnumName(const EnumDescriptor& type, int number) {
 }
 
 std::optional<int> ParseEnum(const EnumDescriptor& type, std::string_view name) {
-  const std::string wanted = http::LowerCase(name);
+  const std::string wanted = LowerCase(name);
   for (int i = 1; i < type.value_count(); ++i) {
     const int number = type.value(i)->number();
-    if (http::LowerCase(EnumName(type, number)) == wanted) return number;
+    if (LowerCase(EnumName(type, number)) == wanted) return number;
   }
   return std::nullopt;
 }

@@ -3,6 +3,7 @@
 
 #include <string_view>
 
+#include "common/base/strings.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/schema_prefix.h"
 #include "common/metadata/topic_config.h"
@@ -21,8 +22,7 @@ NameStrategy StrategyNamed(std::string_view name) {
 ValidationRules ValidationRulesOf(const metadata::Image& image, const metadata::Topic& topic) {
   if (metadata::IsInternalTopic(topic.name)) return {.topic = topic.name};
   const auto setting = [&](const std::string& key) {
-    return std::string(
-        metadata::Trimmed(metadata::EffectiveTopicConfig(image, topic.id, key).value));
+    return std::string(Trimmed(metadata::EffectiveTopicConfig(image, topic.id, key).value));
   };
   const auto rule_of = [&](schema::Part part) {
     const std::string prefix = "confluent." + PartName(part);
