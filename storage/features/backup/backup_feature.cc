@@ -23,19 +23,17 @@ namespace weir::tier {
 struct BackupFeature::State {
   explicit State(ShardTier& tier) : parts(tier.parts()), cuts(tier.uploader()) {}
 
-  host::Task<Result<WrittenBackup>> Write(TaskScope& scope, metadata::Image image) {
+  host::Task<Result<WrittenBackup>> Write(TaskScope& scope) {
     const storage::ShardCore* core = &parts.core;
-    return WriteBackup(scope,
-                       {.peers = *core->peers,
-                        .client = core->client,
-                        .back_up_features = core->back_up_features,
-                        .schema_archive = *core->schema_archive,
-                        .schema_pages = schema_pages,
-                        .failures = failures,
-                        .catch_up = std::bind_front(RequestCatchUp, core),
-                        .register_backup = std::bind_front(RequestBackupRegistration, core),
-                        .offset_bytes_max = parts.config.backup_bytes},
-                       std::move(image));
+    return WriteBackup(scope, {.peers = *core->peers,
+                               .client = core->client,
+                               .back_up_features = core->back_up_features,
+                               .schema_archive = *core->schema_archive,
+                               .schema_pages = schema_pages,
+                               .failures = failures,
+                               .catch_up = std::bind_front(RequestCatchUp, core),
+                               .register_backup = std::bind_front(RequestBackupRegistration, core),
+                               .offset_bytes_max = parts.config.backup_bytes});
   }
 
   const ShardTier::Parts& parts;

@@ -16,7 +16,6 @@
 #include <variant>
 #include <vector>
 
-#include "common/metadata/features.h"
 #include "common/metadata/image.h"
 #include "common/metadata/tiering.h"
 #include "storage/compaction/core/core_fixture.h"
@@ -39,7 +38,7 @@ class TestRemoteLog {
 
   TestRemoteLog(sim::SimBucket& bucket, metadata::Image& image, const PartitionId& id)
       : bucket_(bucket), image_(image), keys_{image.bucket.origin, id} {
-    image_.partitions.Set(id, {});
+    image_.partitions.Set(id, {.replicas = {{NodeId(1), DirectoryId()}}});
     Commit({});
   }
 
@@ -50,7 +49,7 @@ class TestRemoteLog {
   void ChangeLeader() {
     ++epoch_;
     sequence_ = 0;
-    metadata::Partition partition;
+    metadata::Partition partition = *image_.partitions.Find(keys_.partition);
     partition.leader_epoch = epoch_;
     image_.partitions.Set(keys_.partition, partition);
   }
@@ -177,7 +176,6 @@ class BucketTest : public testing::Test {
     metadata::Image image;
     image.index = LogIndex(1);
     image.cluster_id = ClusterNumber(number);
-    image.features.Set(metadata::kMetadataFeature, metadata::kTieringLevel);
     image.configs.Set({.key = std::string(metadata::kLossWindow)}, "60000");
     return image;
   }

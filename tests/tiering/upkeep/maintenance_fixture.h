@@ -4,6 +4,7 @@
 
 #include "storage/features/tiering/claim/claim_monitor.h"
 #include "storage/features/tiering/maintenance/maintenance.h"
+#include "storage/features/tiering/stored_backup/backup.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 #include "tests/tiering/upkeep/bucket_fixture.h"
 
@@ -16,10 +17,12 @@ class MaintenanceTest : public BucketTest {
     bucket_.SetPageSize(5);
     SetNode(NodeId(1), metadata::NodeState::kActive);
     SetScrubRate(0);
+    image_.configs.Set({.key = std::string(metadata::kBackupRetention)}, "0");
   }
 
   void SetNode(NodeId id, metadata::NodeState state) {
     metadata::Node node;
+    node.id = id;
     node.state = state;
     node.features = {{metadata::kBucketFeature, 0, 0}};
     image_.nodes.Set(id, node);
@@ -56,12 +59,31 @@ class MaintenanceTest : public BucketTest {
     });
   }
 
-  host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, metadata::Image image) {
-    const BackupName name{0, image.index, host_.clock.WallNow(), 1};
-    const auto put = co_await PutObject(scope.store(), BackupKey(image.bucket.origin, name), {});
+  Bytes NextBackup() const {
+    return Bytes::FromString(
+        EncodeBackup({.image = stale_ ? *stale_ : image_, .follows = last_backup_}));
+  }
+
+  host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope) {
+    const WallTime now = host_.clock.WallNow();
+    const BackupName name{0, ++image_.index, now, BackupToken(now, 0)};
+    metadata::BackupHistory& history = image_.backups;
+    if (history.size() == metadata::kBackupHistoryMax) history.erase(history.begin());
+    history.push_back({name.index, name.nonce});
+    Pieces content{NextBackup()};
+    const auto put = co_await PutObject(scope.store(), BackupKey(image_.bucket.origin, name),
+                                        std::move(content));
     if (!put) co_return std::unexpected(put.error());
     ++backup_count_;
+    last_backup_ = name;
     co_return WrittenBackup{name};
+  }
+
+  // As a cluster wrote it below level 8 of the feature metadata.
+  void AddUnregisteredBackup() {
+    const BackupName name{0, image_.index, host_.clock.WallNow(), 1};
+    bucket_.objects()[BackupKey(image_.bucket.origin, name)] = NextBackup();
+    last_backup_ = name;
   }
 
   void RunUntilBackup() {
@@ -72,6 +94,11 @@ class MaintenanceTest : public BucketTest {
     RunUntilBackup();
     world_.RunFor(kWindow / 3);
   }
+  // A sweep spares what the previous backup references, so the second one deletes today's garbage.
+  void RunTwoRounds() {
+    RunRound();
+    RunRound();
+  }
 
   const MaintenanceStatus& status() const { return *status_.maintenance; }
 
@@ -80,6 +107,7 @@ class MaintenanceTest : public BucketTest {
   // What the node sees instead of image_, until it catches up.
   std::optional<metadata::Image> stale_;
   int backup_count_ = 0;
+  std::optional<BackupName> last_backup_;
   Status status_;
   std::optional<ClaimMonitor> claim_;
   std::optional<Maintenance> maintenance_;

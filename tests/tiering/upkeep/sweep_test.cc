@@ -18,12 +18,12 @@ TEST_F(SweepTest, LeavesExactlyWhatTheBackupReferences) {
     SCOPED_TRACE(round);
     log.AppendObjects(25);
     if (round % 2 == 1) log.Expire(log.remote().start + 17);
-    RunRound();
+    RunTwoRounds();
     EXPECT_EQ(log.StoredKeys(), log.ReferencedKeys());
-    EXPECT_THAT(bucket_.KeysContaining("/backups/"), SizeIs(1));
+    EXPECT_THAT(bucket_.KeysContaining("/backups/"), SizeIs(2));
   }
   log.Expire(log.remote().end);
-  RunRound();
+  RunTwoRounds();
   EXPECT_THAT(log.StoredKeys(), IsEmpty());
   EXPECT_FALSE(status().sweep_error);
   EXPECT_TRUE(status().swept_at);
@@ -35,6 +35,7 @@ TEST_F(SweepTest, WaitsForReadersAndKeepsTheNewestBackupComplete) {
   log.AppendObjects(10);
   const std::set<std::string> backed_up = log.ReferencedKeys();
   StartNode();
+  RunRound();
   RunUntilBackup();
   log.Expire(log.remote().end);
   world_.RunFor(kWindow / 7);
@@ -50,7 +51,7 @@ TEST_F(SweepTest, KeepsAnUploadThatIsNotCommittedYet) {
   StartNode();
   RunRound();
   log.Commit({.appended = {pending}});
-  RunRound();
+  RunTwoRounds();
   EXPECT_EQ(log.StoredKeys(), log.ReferencedKeys());
 }
 
@@ -62,7 +63,7 @@ TEST_F(SweepTest, DeletesAFailedUploadWhenTheRootSaysSo) {
   log.UploadOne();
   log.NoteDiscarded();
   log.AppendObjects(5);
-  RunRound();
+  RunTwoRounds();
   EXPECT_EQ(log.StoredKeys(), log.ReferencedKeys());
 }
 
@@ -74,7 +75,7 @@ TEST_F(SweepTest, DeletesTheUploadsOfADeposedLeaderHoweverLateTheyLand) {
   log.UploadOne();
   auto late = bucket_.objects().extract(KeyOf(log.keys(), log.UploadOne()));
   log.ChangeLeader();
-  RunRound();
+  RunTwoRounds();
   EXPECT_EQ(log.StoredKeys(), log.ReferencedKeys());
   bucket_.objects().insert(std::move(late));
   world_.RunFor(kWindow * 25);
@@ -99,7 +100,7 @@ TEST_F(SweepTest, DeletesADeletedTopicAfterARestartButNoForeignKey) {
   image_.partitions.Erase(deleted.keys().partition);
   image_.remote_logs.Erase(deleted.keys().partition);
   StartNode();
-  RunRound();
+  RunTwoRounds();
   EXPECT_THAT(deleted.StoredKeys(), SizeIs(2));
   EXPECT_THAT(kept.StoredKeys(), SizeIs(kept.ReferencedKeys().size() + 2));
   for (const std::string& key : foreign) EXPECT_TRUE(bucket_.objects().contains(key)) << key;
@@ -116,7 +117,7 @@ TEST_F(SweepTest, KeepsATopicThatTheNodeDoesNotKnowYet) {
   EXPECT_EQ(log.StoredKeys(), stored);
   EXPECT_TRUE(status().sweep_error);
   has_controller_ = true;
-  RunRound();
+  RunTwoRounds();
   EXPECT_EQ(log.StoredKeys(), log.ReferencedKeys());
   EXPECT_FALSE(status().sweep_error);
 }
@@ -124,15 +125,18 @@ TEST_F(SweepTest, KeepsATopicThatTheNodeDoesNotKnowYet) {
 TEST_F(SweepTest, DeletesNothingOfAPartitionWhoseManifestIsDamaged) {
   TestRemoteLog& damaged = AddTopic("damaged");
   TestRemoteLog& intact = AddTopic("intact");
-  damaged.AppendObjects(30);
-  damaged.Expire(Offset(4));
+  damaged.AppendObjects(10);
   intact.AppendObjects(30);
+  StartNode();
+  RunRound();
+  damaged.AppendObjects(20);
+  damaged.Expire(Offset(4));
   const std::string page = KeyOf(damaged.keys(), damaged.Entries(true).back());
   bucket_.Corrupt(page, 10);
   const std::set<std::string> stored = damaged.StoredKeys();
+  // After a restart, the sweep reads every page.
   StartNode();
-  RunRound();
-  RunRound();
+  RunTwoRounds();
   EXPECT_EQ(damaged.StoredKeys(), stored);
   EXPECT_EQ(intact.StoredKeys(), intact.ReferencedKeys());
   ASSERT_TRUE(status().sweep_error);
@@ -147,7 +151,7 @@ TEST_F(SweepTest, AnOrdinaryRoundDoesNotDependOnWhatIsStored) {
   busy.AppendObjects(200);
   idle.AppendObjects(200);
   StartNode();
-  RunRound();
+  RunTwoRounds();
   std::vector<std::string> requested;
   bucket_.Intercept([&](const sim::BucketRequest& request) {
     if (request.operation != sim::BucketOperation::kDelete) requested.push_back(request.key);
@@ -155,10 +159,10 @@ TEST_F(SweepTest, AnOrdinaryRoundDoesNotDependOnWhatIsStored) {
   });
   busy.AppendObjects(2);
   busy.Expire(Offset(2));
-  RunRound();
+  RunTwoRounds();
   bucket_.Intercept(nullptr);
   EXPECT_THAT(requested, testing::Each(testing::Not(HasSubstr(idle.keys().Folder()))));
-  EXPECT_THAT(requested, testing::Contains(HasSubstr("/data/")).Times(1));
+  EXPECT_THAT(requested, testing::Contains(HasSubstr("/data/")).Times(2));
   EXPECT_EQ(busy.StoredKeys(), busy.ReferencedKeys());
 }
 
@@ -169,7 +173,7 @@ TEST_F(SweepTest, ConvergesUnderFaultsAndNeverDeletesAReferencedObject) {
   bucket_.faults().unlisted = 0.05;
   for (int step = 0; step < 60; ++step) {
     log.AppendObjects(3);
-    if (step % 3 == 0) log.Expire(log.remote().start + 5);
+    if (step % 3 == 0) log.Expire(std::min(log.remote().start + 5, log.remote().end));
     world_.RunFor(kWindow / 5);
     ASSERT_THAT(log.StoredKeys(), testing::IsSupersetOf(log.ReferencedKeys()));
   }
@@ -186,34 +190,49 @@ TEST_F(SweepTest, DeletesNothingWhileTheBucketHasANewerBackup) {
   const std::string newer = BackupKey(image_.bucket.origin, {0, image_.index + 50, WallTime{1}, 1});
   bucket_.objects()[newer] = {};
   StartNode();
-  RunRound();
+  RunTwoRounds();
   EXPECT_EQ(log.StoredKeys(), stored);
   ASSERT_TRUE(status().sweep_error);
   EXPECT_THAT(status().sweep_error->message, HasSubstr(newer));
   bucket_.objects().erase(newer);
-  RunRound();
+  RunTwoRounds();
   EXPECT_EQ(log.StoredKeys(), log.ReferencedKeys());
 }
 
-TEST_F(SweepTest, WaitsForTheOperatorAfterAQuorumRecovery) {
+TEST_F(SweepTest, SparesAnUnregisteredBackupUntilItExpires) {
   TestRemoteLog& log = AddTopic("a");
   log.AppendObjects(5);
+  AddUnregisteredBackup();
+  const std::set<std::string> backed_up = log.ReferencedKeys();
+  log.Expire(log.remote().end);
   StartNode();
   RunRound();
+  EXPECT_EQ(log.StoredKeys(), backed_up);
+  RunRound();
+  EXPECT_THAT(log.StoredKeys(), IsEmpty());
+  EXPECT_THAT(bucket_.KeysContaining("/backups/"), SizeIs(2));
+}
+
+TEST_F(SweepTest, WaitsForTheOperatorIfAQuorumRecoveryFollowsAnUnregisteredBackup) {
+  TestRemoteLog& log = AddTopic("a");
+  log.AppendObjects(5);
+  AddUnregisteredBackup();
   const std::set<std::string> stored = log.StoredKeys();
   image_.index = era::FirstIndex(era::Era(1));
   log.Expire(log.remote().end);
+  StartNode();
   world_.RunFor(kWindow * 23);
   EXPECT_EQ(log.StoredKeys(), stored);
   EXPECT_THAT(status().sweep_error.value().message, HasSubstr("quorum recovery"));
   world_.RunFor(kWindow * 3);
   EXPECT_THAT(log.StoredKeys(), IsEmpty());
-  EXPECT_THAT(bucket_.KeysContaining("/backups/"), SizeIs(testing::Le(2u)));
+  EXPECT_THAT(bucket_.KeysContaining("/backups/"), SizeIs(testing::Le(3u)));
 }
 
 TEST_F(SweepTest, DeletesNothingAfterARestoreHasBegun) {
   AddTopic("a").AppendObjects(5);
   StartNode();
+  RunRound();
   RunUntilBackup();
   // Just before the sweep, and so before the next periodic check of the claim.
   world_.RunFor(kWindow / 6 - std::chrono::milliseconds(1));

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/route.h"
@@ -47,8 +46,6 @@ std::set<PartitionId> TieredPartitionsOf(const metadata::Image& image) {
     image.ForEachPartition(topic_id,
                            [&](const PartitionId& id, const auto&) { partitions.insert(id); });
   }
-  // An earlier leader would wait for the uploads of a partition whose tiering is being turned off.
-  if (!metadata::HasRecoveryLevel(image)) return partitions;
   for (const auto& [id, log] : image.remote_logs) {
     if (log.is_active) partitions.insert(id);
   }
@@ -100,7 +97,7 @@ Result<void> Outcome(const Result<T>& result) {
 
 bool NeedsRestorePoint(const metadata::Image& image) {
   if (PLANTED_BUG("restore: the remote end is the restore point")) return false;
-  return metadata::HasLosslessLevel(image) && !image.remote_logs.empty();
+  return !image.remote_logs.empty();
 }
 
 RestorePoint::RestorePoint(TaskScope& scope, const BackupSources& sources, Backup& backup,
@@ -126,7 +123,7 @@ host::Task<Result<void>> RestorePoint::Take() {
   Result<void> step =
       Outcome(co_await CallLeaders(node::v1::RestorePoints::kPauseCommits, transaction_logs_));
   // An application may delete its input as soon as a commit is acknowledged.
-  if (step && metadata::HasRecoveryLevel(backup_.image)) {
+  if (step) {
     step = Outcome(co_await CallLeaders(node::v1::RestorePoints::kHoldLogStarts, tiered_));
   }
   if (!step) co_return step;
@@ -154,7 +151,7 @@ host::Task<Result<void>> RestorePoint::NoteStateWhilePaused() {
       co_await CallLeaders(node::v1::RestorePoints::kPauseCommits, transaction_logs_, pause);
   if (step) step = co_await CallLeaders(node::v1::RestorePoints::kSnapshotGroups, group_logs_);
   Request cut;
-  cut.set_needs_hold(metadata::HasRecoveryLevel(backup_.image));
+  cut.set_needs_hold(true);
   for (const Partitions& wave : waves_) {
     if (step) step = co_await CallLeaders(node::v1::RestorePoints::kCutLogs, wave, cut);
   }

@@ -16,7 +16,7 @@
 
 namespace weir::tier {
 
-// False if no records would be restored, or if some nodes may be too old to take part.
+// False if no records would be restored.
 bool NeedsRestorePoint(const metadata::Image& image);
 
 class RestorePoint {

@@ -5,19 +5,16 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "common/base/planted_bug.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/tiering.h"
 #include "proto/node/group_offsets.pb.h"
-#include "storage/coordinator/log_ranges.h"
+#include "storage/coordinator/peers.h"
 #include "storage/features/backup/collect/earlier_positions.h"
 #include "storage/features/backup/collect/earlier_tails.h"
 #include "storage/features/backup/collect/group_backup_service.h"
@@ -41,9 +38,7 @@ class BackupCollector {
   BackupCollector(TaskScope& scope, const BackupSources& sources, Backup& backup, bool is_partial)
       : scope_(scope), sources_(sources), backup_(backup), is_partial_(is_partial) {}
 
-  // Each partition ends where its uploads happen to be.
-  host::Task<Result<void>> CollectAsUploaded() {
-    co_await FindFullyUploaded();
+  host::Task<Result<void>> CollectWithoutRecords() {
     const Result<void> read = co_await ReadGroups(0);
     co_return read ? co_await ReadFeatures() : read;
   }
@@ -103,25 +98,6 @@ class BackupCollector {
   }
 
  private:
-  // A leader that does not respond only makes its partitions look less complete than they are.
-  host::Task<void> FindFullyUploaded() {
-    std::set<PartitionId> tiered;
-    for (const auto& [id, log] : backup_.image.remote_logs) {
-      if (log.is_active) tiered.insert(tiered.end(), id);
-    }
-    if (tiered.empty()) co_return;
-    using Ranges = std::map<PartitionId, metrics::LogRange>;
-    const Ranges ranges = co_await scope_.Await<Ranges>([&](auto done) {
-      host::Spawn<Ranges>(coordinator::FindLogRanges(&sources_.peers, std::move(tiered)),
-                          std::move(done));
-    });
-    for (const auto& [id, range] : ranges) {
-      if (range.high_watermark <= backup_.image.remote_logs.Find(id)->end) {
-        backup_.fully_uploaded.insert(id);
-      }
-    }
-  }
-
   // With a `point_id` other than 0, they are those of that restore point.
   host::Task<Result<void>> ReadGroups(uint64_t point_id) {
     const metadata::Topic* topic = backup_.image.TopicNamed(metadata::kOffsetsTopic);
@@ -215,18 +191,17 @@ class BackupCollector {
 bool MayBePartial(BackupFailures& failures, const Backup& backup, Instant now) {
   if (!failures.since || failures.after != backup.follows) failures = {backup.follows, now};
   const Duration patience = std::max(metadata::LossWindowOf(backup.image) / 4, kPartialAfterMin);
-  return metadata::HasRecoveryLevel(backup.image) && now - failures.since.value_or(now) >= patience;
+  return now - failures.since.value_or(now) >= patience;
 }
 
 struct Registration {
-  // Without its time.
   BackupName name;
   std::optional<BackupName> follows;
 };
 
 // Afterwards the image of the peers has the registration.
-host::Task<Result<Registration>> Register(TaskScope& scope, const BackupSources& sources,
-                                          WallTime taken_at) {
+host::Task<Result<Registration>> Register(TaskScope& scope, const BackupSources& sources) {
+  const WallTime taken_at = scope.host().clock.WallNow();
   const metadata::BucketClaim claim = sources.peers.image().bucket;
   const auto backups = co_await ListBackups(scope.store(), claim.origin);
   if (!backups) co_return std::unexpected(backups.error());
@@ -244,41 +219,34 @@ host::Task<Result<Registration>> Register(TaskScope& scope, const BackupSources&
     co_return Fail(Error::Kind::kUnavailable, "later backups overtook it");
   sources.schema_pages.NoteRegistration(history, token);
   co_return Registration{
-      .name = {.restore_count = claim.restore_count, .index = found->index, .nonce = token},
+      .name = {.restore_count = claim.restore_count,
+               .index = found->index,
+               .taken_at = taken_at,
+               .nonce = token},
       .follows = backups->empty() ? std::nullopt : std::optional(backups->back())};
 }
 
 }  // namespace
 
-host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources sources,
-                                              metadata::Image image) {
-  const ClusterId origin = image.bucket.origin;
-  BackupName name{.restore_count = image.bucket.restore_count, .index = image.index};
-  const WallTime taken_at = scope.host().clock.WallNow();
-  std::optional<BackupName> follows;
-  if (metadata::HasLosslessLevel(image)) {
-    const auto registered = co_await Register(scope, sources, taken_at);
-    if (!registered) co_return std::unexpected(registered.error());
-    name = registered->name;
-    follows = registered->follows;
-    image = sources.peers.image();
-  }
-  name.taken_at = taken_at;
-  Backup backup{.taken_at = name.taken_at, .image = std::move(image), .follows = follows};
+host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources sources) {
+  const auto registered = co_await Register(scope, sources);
+  if (!registered) co_return std::unexpected(registered.error());
+  const BackupName name = registered->name;
+  Backup backup{
+      .taken_at = name.taken_at, .image = sources.peers.image(), .follows = registered->follows};
+  const ClusterId origin = backup.image.bucket.origin;
   backup.image.requests = {};
   const bool is_partial = MayBePartial(sources.failures, backup, scope.host().clock.Now());
   BackupCollector collector(scope, sources, backup, is_partial);
   const std::string folder = TailFolder(origin, name);
   Result<void> step =
       co_await (NeedsRestorePoint(backup.image) ? collector.CollectAtRestorePoint(folder)
-                                                : collector.CollectAsUploaded());
-  // A backup that is not registered is of a level without schemas.
-  if (step && name.is_registered()) step = co_await collector.CollectSchemas(folder);
+                                                : collector.CollectWithoutRecords());
+  if (step) step = co_await collector.CollectSchemas(folder);
   if (step) step = co_await collector.CollectFromPrevious(folder);
   if (!step) co_return std::unexpected(step.error());
   LOG_IF(WARNING, is_partial) << "the backup " << TextOf(name)
                               << " does without the partitions that are unavailable";
-  SchemaPages schemas = backup.schemas;
   auto encode = [whole = std::move(backup)]() mutable {
     // Its memory is freed before the decoded copy takes as much.
     return Bytes::FromString(EncodeBackup(std::exchange(whole, {})));
@@ -292,7 +260,7 @@ host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources so
   }
   const auto stored = co_await StoreBackup(scope.host(), origin, name, content);
   if (!stored) co_return std::unexpected(stored.error());
-  co_return WrittenBackup{*stored, std::move(schemas), *std::move(incomplete)};
+  co_return WrittenBackup{*stored, *std::move(incomplete)};
 }
 
 }  // namespace weir::tier

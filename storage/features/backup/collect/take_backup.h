@@ -9,10 +9,9 @@
 
 namespace weir::tier {
 
-// `image` has a claim, and the backup has that image or a later one. It fails if a partition that
-// it needs is unavailable, and does without that one only when it has failed for some time. `scope`
-// outlives the task.
-host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources sources,
-                                              metadata::Image image);
+// The cluster has a claim, and the backup has the image from the call or a later one. It fails if a
+// partition that it needs is unavailable, and does without that one only when it has failed for
+// some time. `scope` outlives the task.
+host::Task<Result<WrittenBackup>> WriteBackup(TaskScope& scope, BackupSources sources);
 
 }  // namespace weir::tier

@@ -88,9 +88,9 @@ class RestorePoints {
   }
 
   host::Task<Answer<Response>> Cut(host::Caller /*caller*/, Request request) {
-    return AtLeaders(std::move(request), [](LogCuts& cuts, const Request& request,
+    return AtLeaders(std::move(request), [](LogCuts& cuts, const Request& /*request*/,
                                             const LogCuts::Key& key, LeaderEpoch epoch) {
-      if (!request.needs_hold() || cuts.IsHeld(key)) return WithoutCut(cuts.Cut(key, epoch));
+      if (cuts.IsHeld(key)) return WithoutCut(cuts.Cut(key, epoch));
       return WithoutCut(Refuse(ErrorCode::kRequestTimedOut,
                                "it went on deleting records before the backup was ready"));
     });

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/tiering.h"
 #include "storage/features/tiering/stored_backup/backup_objects.h"
 #include "storage/features/tiering/stored_backup/topic_restore_marker.h"
@@ -80,7 +79,7 @@ BackupName OldestKept(std::span<const BackupName> backups, const BackupName& wri
   return first != backups.end() ? std::min(*first, written) : written;
 }
 
-host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup written,
+host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, BackupName written,
                                                SweepRound& round) {
   const metadata::BucketClaim claim = round.image.bucket;
   auto backups = co_await ListBackups(scope.store(), claim.origin);
@@ -88,26 +87,23 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup w
   const Duration retention = metadata::BackupRetentionOf(round.image);
   const auto is_deleted = [&](const TopicId& id) { return !round.image.topics.Contains(id); };
   const bool has_deleted_topic = std::ranges::any_of(round.topics, is_deleted);
-  const BackupName next_to_expire = OldestKept(*backups, written.name, retention);
+  const BackupName next_to_expire = OldestKept(*backups, written, retention);
   const auto must_read = [&](const BackupName& name) {
     return has_deleted_topic || (name <= next_to_expire && name.IsOf(claim));
   };
   backups = co_await catalog_.Complete(scope, claim.origin, *backups, must_read);
   if (!backups) co_return std::unexpected(backups.error());
-  Result<Kept> kept = Kept{written.name, std::nullopt, round.image, {written.schemas}};
-  if (metadata::HasRecoveryLevel(round.image)) {
-    BackupName first = OldestKept(*backups, written.name, retention);
-    const auto restores = co_await ListTopicRestores(scope.store(), claim.origin);
-    if (!restores) co_return std::unexpected(restores.error());
-    for (const TopicRestoreMarker& marker : *restores) {
-      if (marker.IsFresh(written.name.taken_at)) {
-        first = std::min(first, marker.backup);
-      } else {
-        round.older_backups.push_back(marker.Key(claim.origin));
-      }
+  BackupName first = OldestKept(*backups, written, retention);
+  const auto restores = co_await ListTopicRestores(scope.store(), claim.origin);
+  if (!restores) co_return std::unexpected(restores.error());
+  for (const TopicRestoreMarker& marker : *restores) {
+    if (marker.IsFresh(written.taken_at)) {
+      first = std::min(first, marker.backup);
+    } else {
+      round.older_backups.push_back(marker.Key(claim.origin));
     }
-    kept = co_await FindKept(scope, claim, *backups, first);
   }
+  const Result<Kept> kept = co_await FindKept(scope, claim, *backups, first);
   if (!kept) co_return std::unexpected(kept.error());
   round.kept =
       PLANTED_BUG("tiering: the sweep spares only the newest backup") ? round.image : kept->image;
@@ -120,7 +116,6 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, WrittenBackup w
       });
     }
   }
-  if (!written.name.is_registered()) co_return Result<void>();
   co_return co_await AddOlderTails(scope, *kept, round);
 }
 

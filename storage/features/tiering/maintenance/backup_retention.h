@@ -22,7 +22,7 @@ class BackupRetention {
  public:
   void NoteBackups(std::span<const BackupName> names) { catalog_.Note(names); }
   // Completes `round`, which has the image and the topics from before the backup `written`.
-  host::Task<Result<void>> Plan(TaskScope& scope, WrittenBackup written, SweepRound& round);
+  host::Task<Result<void>> Plan(TaskScope& scope, BackupName written, SweepRound& round);
 
  private:
   BackupCatalog catalog_;

@@ -57,7 +57,7 @@ class Maintenance::Rounds {
   // Returns the time of the backup from which the next one is scheduled.
   host::Task<Result<WallTime>> BackUpIfDue(bool is_requested);
   host::Task<Result<SweepRound>> PrepareSweep(std::vector<BackupName> backups);
-  host::Task<void> SweepAfterGrace(SweepRound round, WrittenBackup written);
+  host::Task<void> SweepAfterGrace(SweepRound round, BackupName written);
   MaintenanceStatus& status() { return *parts_.status.maintenance; }
 
   const Parts& parts_;
@@ -172,20 +172,19 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested)
   if (!is_requested) scrubber_.StartIfDue(schedule_.listing_interval);
   auto owned = co_await parts_.claim.Verify(scope_.store());
   if (!owned) co_return std::unexpected(owned.error());
-  // Below the level that registers backups, one is written even if no sweep can follow it.
+  // A backup is written even if no sweep can follow it.
   auto round = co_await PrepareSweep(*backups);
   if (!round) {
     RecordOutcome(status().sweep_error, std::unexpected(round.error()), "cannot sweep the bucket");
   }
-  const auto written =
-      co_await parts_.write_backup(scope_, round ? round->image : parts_.metadata.image());
+  const auto written = co_await parts_.write_backup(scope_);
   if (!written) co_return std::unexpected(written.error());
   status().backed_up_at = written->name.taken_at;
   Respond(written);
   retention_.NoteBackups(RegisteredBackups(parts_.metadata.image()));
   if (round && !std::exchange(is_sweeping_, true)) {
     sweep_scope_ = std::make_unique<TaskScope>(parts_.host);
-    host::Spawn(SweepAfterGrace(std::move(*round), *written));
+    host::Spawn(SweepAfterGrace(std::move(*round), written->name));
   }
   if (!is_requested) last_scheduled_at_.reset();
   co_return last_scheduled_at_.value_or(written->name.taken_at);
@@ -212,9 +211,9 @@ host::Task<Result<SweepRound>> Maintenance::Rounds::PrepareSweep(std::vector<Bac
 }
 
 // Backups go on meanwhile, however long it takes.
-host::Task<void> Maintenance::Rounds::SweepAfterGrace(SweepRound round, WrittenBackup written) {
+host::Task<void> Maintenance::Rounds::SweepAfterGrace(SweepRound round, BackupName written) {
   co_await sweep_scope_->Sleep(schedule_.grace);
-  Result<void> swept = co_await retention_.Plan(*sweep_scope_, std::move(written), round);
+  Result<void> swept = co_await retention_.Plan(*sweep_scope_, written, round);
   if (PLANTED_BUG("tiering: the sweep uses a newer image than the backup")) {
     round.kept = round.image = parts_.metadata.image();
   }

@@ -22,7 +22,7 @@ namespace weir::tier {
 
 class StandbyBackups;
 
-using BackupWriter = std::function<host::Task<Result<WrittenBackup>>(TaskScope&, metadata::Image)>;
+using BackupWriter = std::function<host::Task<Result<WrittenBackup>>(TaskScope&)>;
 using BackupCallback = Callback<void(Result<WrittenBackup>)>;
 
 class Maintenance {

@@ -57,7 +57,7 @@ host::Task<Result<Duration>> StandbyBackups::BackUpIfOverdue() {
   }
   const auto owned = co_await parts_.claim.Verify(scope_.store());
   if (!owned) co_return std::unexpected(owned.error());
-  const auto written = co_await parts_.write_backup(scope_, parts_.metadata.image());
+  const auto written = co_await parts_.write_backup(scope_);
   if (!written) co_return std::unexpected(written.error());
   LOG(WARNING) << "wrote an overdue backup for the node that maintains the bucket";
   co_return schedule_.backup_interval;

@@ -114,10 +114,9 @@ struct SchemaPages {
   bool operator==(const SchemaPages&) const = default;
 };
 
-// What the sweep, and an operator who has asked for it, must know of a new backup.
+// What an operator who has asked for it must know of a new backup.
 struct WrittenBackup {
   BackupName name;
-  SchemaPages schemas = {};
   // The topics of which a restore lacks records.
   std::vector<std::string> incomplete_topics = {};
 };
