@@ -225,11 +225,6 @@ host::Task<int> RestoreCluster(Cluster& cluster, Common common, RestoreOptions o
   const auto preview = co_await CallRestore(cluster, request, true);
   if (!preview) co_return Complain(preview.error());
   if (preview->already_restored()) co_return ReportAlreadyRestored(common, *preview);
-  const bool has_choice =
-      options.backup.has_choice() || options.rewind_all || !options.rewind.empty();
-  if (has_choice && preview->backup().empty()) {
-    co_return Complain("this cluster's version can only restore the newest backup as it is");
-  }
   if (common.for_programs() && common.dry_run) {
     PrintObject(common, RestoreAsJson(*preview, "possible"));
   } else if (!common.for_programs()) {

@@ -15,7 +15,6 @@ struct BackupOptions {
 
   // It must outlive `verb`.
   void AddTo(CLI::App* verb);
-  bool has_choice() const { return !id.empty() || !before.empty(); }
   Result<admin::v1::BackupChoice> ToChoice(WallTime now) const;
 };
 

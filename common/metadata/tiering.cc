@@ -72,15 +72,6 @@ bool HasBucket(const Node& node) {
   return std::ranges::count(node.features, kBucketFeature, &FeatureRange::name) > 0;
 }
 
-Answer<void> RequireTieringLevel(const Image& image, std::string_view what) {
-  const int32_t* level = image.features.Find(kMetadataFeature);
-  if (level != nullptr && *level >= kTieringLevel) return {};
-  return Refuse(ErrorCode::kUnsupportedVersion,
-                std::string(what) + " needs level " + std::to_string(kTieringLevel) +
-                    " of the feature metadata: when all processes run this version, run weir "
-                    "cluster upgrade");
-}
-
 Answer<void> RequireBuckets(const Image& image, std::string_view what) {
   const std::string need = std::string(what) + " needs a bucket on every storage node, and ";
   bool has_node = false;
@@ -107,7 +98,6 @@ ProducerId FirstProducerId(const Image& image) {
 }
 
 Answer<void> RequireRestorable(const Image& image) {
-  RETURN_IF_ERROR(RequireTieringLevel(image, "a restore"));
   if (image.bucket.origin.is_nil()) return RequireBuckets(image, "a restore");
   return Refuse(
       ErrorCode::kPolicyViolation,

@@ -26,8 +26,6 @@ inline constexpr int64_t kRestoreEpochGap = 100'000;
 
 bool HasBucket(const Node& node);
 
-// Refuses with UNSUPPORTED_VERSION below kTieringLevel. `what` is a singular, such as "a restore".
-Answer<void> RequireTieringLevel(const Image& image, std::string_view what);
 // Refuses with INVALID_CONFIG unless there is a node that is not fenced, and each such node has a
 // bucket.
 Answer<void> RequireBuckets(const Image& image, std::string_view what);

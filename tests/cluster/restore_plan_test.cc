@@ -145,9 +145,6 @@ TEST_F(RestorePlan, KeepsTheNewClustersUsersAndLetsThemOwnTheirRoutes) {
 class RestoredMirror : public RestorePlan {
  protected:
   RestoredMirror() {
-    for (decide::TieredMetadata* each : {&old_, &new_}) {
-      each->Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kMirroringLevel));
-    }
     old_.Write(metadata::ToRecord(
         metadata::Mirror{.name = "old", .secrets = "hunter2", .source_cluster_id = "source"}));
   }
@@ -209,10 +206,9 @@ TEST_F(RestoredMirror, CopiesOpenTransactionsAgainInsteadOfAbortingThem) {
   EXPECT_EQ(RestoredEnd(backup, promoted), Offset(13));
 }
 
-TEST_F(RestoredMirror, NeedsItsLevelAndItsName) {
+TEST_F(RestoredMirror, NeedsItsName) {
   Backup backup = TakeBackup();
   EXPECT_TRUE(FitIntoCluster(backup, new_.image(), ""));
-  EXPECT_FALSE(FitIntoCluster(backup, decide::TieredMetadata(2, 3).image(), ""));
   new_.Write(metadata::ToRecord(metadata::Mirror{.name = "old", .source_cluster_id = "other"}));
   EXPECT_FALSE(FitIntoCluster(backup, new_.image(), ""));
 }

@@ -218,21 +218,18 @@ TEST_F(DirectoryMoveTest, TheControllerRefusesASwitchThatIsOutOfDate) {
   const decide::SwitchDirectory current{node.id, node.epoch, id_, Record().partition_epoch,
                                         node.directories[is_on_first ? 1 : 0]};
   const auto code_of = [&](const auto& change) {
-    metadata::Image tip = image();
     decide::SwitchDirectory command = current;
-    change(tip, command);
-    const decide::Decision decision = decide::Decide(tip, command, {});
+    change(command);
+    const decide::Decision decision = decide::Decide(image(), command, {});
     return decision.answer ? ErrorCode::kNone : decision.answer.error().code;
   };
-  EXPECT_EQ(code_of([](auto&, auto&) {}), ErrorCode::kNone);
-  EXPECT_EQ(code_of([](auto&, auto& late) { late.partition_epoch = PartitionEpoch(-1); }),
+  EXPECT_EQ(code_of([](auto&) {}), ErrorCode::kNone);
+  EXPECT_EQ(code_of([](auto& late) { late.partition_epoch = PartitionEpoch(-1); }),
             ErrorCode::kInvalidUpdateVersion);
-  EXPECT_EQ(code_of([](auto&, auto& late) { late.node_epoch = kNoNodeEpoch; }),
+  EXPECT_EQ(code_of([](auto& late) { late.node_epoch = kNoNodeEpoch; }),
             ErrorCode::kStaleBrokerEpoch);
-  EXPECT_EQ(code_of([](auto&, auto& wrong) { wrong.directory = DirectoryId(); }),
+  EXPECT_EQ(code_of([](auto& wrong) { wrong.directory = DirectoryId(); }),
             ErrorCode::kLogDirNotFound);
-  EXPECT_EQ(code_of([](auto& older, auto&) { older.features = {}; }),
-            ErrorCode::kUnsupportedVersion);
 }
 
 // The replication factor, and whether the topic is tiered.

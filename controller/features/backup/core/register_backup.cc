@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/remote_log_records.h"
 #include "common/metadata/tiering.h"
 #include "controller/decide/draft.h"
@@ -11,9 +10,8 @@
 namespace weir::decide {
 
 Decision Decide(const metadata::Image& tip, const RegisterBackup& command, Now /*now*/) {
-  if (!metadata::HasLosslessLevel(tip) || tip.bucket.origin.is_nil() || tip.bucket.is_restoring) {
-    return RefuseDecision(ErrorCode::kPolicyViolation,
-                          "a backup needs level 8 of the feature metadata, and a settled claim");
+  if (tip.bucket.origin.is_nil() || tip.bucket.is_restoring) {
+    return RefuseDecision(ErrorCode::kPolicyViolation, "a backup needs a settled claim");
   }
   metadata::BackupHistory history = tip.backups;
   if (std::ranges::count(history, command.token, &metadata::RegisteredBackup::token) > 0) {

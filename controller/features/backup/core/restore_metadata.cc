@@ -18,7 +18,6 @@
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_name.h"
-#include "controller/decide/configs.h"
 #include "controller/decide/draft.h"
 #include "controller/decide/partitions.h"
 #include "controller/features/backup/core/decisions.h"
@@ -144,9 +143,6 @@ class DraftedRestoration final : private Restoration {
     if (key.scope == ConfigScope::kTopic &&
         !IsNew(TopicId::Parse(key.resource).value_or(TopicId())))
       return {};
-    if (auto allowed = CheckSettingLevel(draft_.image(), key.key); !allowed) {
-      return RefuseRecord(allowed.error().message);
-    }
     if (auto valid = metadata::ValidateStoredConfig(key, record.config().value()); !valid) {
       return RefuseRecord(valid.error().message);
     }
@@ -215,8 +211,8 @@ bool IsPartOfTopic(const Record& record) {
 }  // namespace
 
 Decision Decide(const Image& tip, const RestoreMetadata& command, Now) {
-  const bool is_topic_restore = metadata::HasRecoveryLevel(tip) && !tip.bucket.origin.is_nil() &&
-                                std::ranges::all_of(command.records, IsPartOfTopic);
+  const bool is_topic_restore =
+      !tip.bucket.origin.is_nil() && std::ranges::all_of(command.records, IsPartOfTopic);
   if (!(tip.bucket.is_restoring || is_topic_restore) || tip.bucket != command.claim) {
     return RefuseDecision(ErrorCode::kPolicyViolation, "this restore is not in progress");
   }

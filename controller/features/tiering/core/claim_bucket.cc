@@ -10,7 +10,6 @@ namespace weir::decide {
 namespace {
 
 Answer<void> CheckClaim(const metadata::Image& tip, const metadata::BucketClaim& claim) {
-  RETURN_IF_ERROR(metadata::RequireTieringLevel(tip, "tiered storage"));
   if (claim.origin.is_nil() || claim.restore_count < (claim.is_restoring ? 1 : 0)) {
     return Refuse(ErrorCode::kInvalidRequest,
                   "a claim needs an origin, and a restore a count of at least 1");

@@ -79,9 +79,6 @@ Answer<void> AddCommit(Draft& draft, NodeId node, const CommitRemoteLogs::Commit
 }  // namespace
 
 Decision Decide(const Image& tip, const CommitRemoteLogs& command, Now) {
-  if (auto allowed = metadata::RequireTieringLevel(tip, "tiered storage"); !allowed) {
-    return {std::nullopt, std::unexpected(allowed.error())};
-  }
   if (command.commits.size() > kRemoteLogCommitsMax) {
     return RefuseDecision(ErrorCode::kInvalidRequest,
                           "a request has at most " + std::to_string(kRemoteLogCommitsMax) +

@@ -98,13 +98,7 @@ TEST_F(Tiering, FitsTheLargestRequestIntoOneEntry) {
   EXPECT_EQ(CodeOf(command), kInvalidRequest);
 }
 
-TEST_F(Tiering, IsTurnedOffWithoutConsentOnceReplicasCanDownload) {
-  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kLosslessLevel));
-  ASSERT_EQ(Upload(Create("t"), 0, 10), kNone);
-  EXPECT_TRUE(Configure("t", {{"remote.storage.enable", "false"}}));
-}
-
-TEST_F(Tiering, IsTurnedOffWithoutConsentOnlyWhileTheBucketIsEmpty) {
+TEST_F(Tiering, TakesNoUploadAfterItIsTurnedOff) {
   const PartitionId id = Create("t");
   ASSERT_EQ(Upload(id, 0, 0), kNone);
   ASSERT_TRUE(Configure("t", {{"remote.storage.enable", "false"}}));
@@ -114,26 +108,17 @@ TEST_F(Tiering, IsTurnedOffWithoutConsentOnlyWhileTheBucketIsEmpty) {
 
   ASSERT_TRUE(Configure("t", {{"remote.storage.enable", "true"}}));
   ASSERT_EQ(Upload(id, 0, 10), kNone);
-  const auto refused = Configure("t", {{"remote.storage.enable", "false"}});
-  ASSERT_FALSE(refused);
-  EXPECT_TRUE(refused.error().message.contains("remote.log.delete.on.disable=true"));
-  EXPECT_TRUE(Configure(
-      "t", {{"remote.storage.enable", "false"}, {"remote.log.delete.on.disable", "true"}}));
+  ASSERT_TRUE(Configure("t", {{"remote.storage.enable", "false"}}));
   EXPECT_EQ(Upload(id, 5, 10), kNone) << "retention goes on until the leader has noticed";
   EXPECT_EQ(Deactivate(id), kNone);
 }
 
-TEST_F(Tiering, ByDefaultCannotBeTurnedOffUnderATopicWithRecords) {
+TEST_F(Tiering, AsTheClustersDefaultLeavesOutInternalTopics) {
   ASSERT_TRUE(Configure("", {{"remote.storage.enable", "true"}}));
   const PartitionId id = Create("t", 1, {});
   const PartitionId internal = Create("__consumer_offsets", 1, {{"cleanup.policy", "compact"}});
   EXPECT_EQ(Upload(internal, 0, 0), kPolicyViolation);
-  ASSERT_EQ(Upload(id, 0, 10), kNone);
-  const UpdateConfigs reset{.scope = metadata::ConfigScope::kCluster,
-                            .reset = {"remote.storage.enable"}};
-  EXPECT_EQ(CodeOf(reset), kInvalidConfig);
-  ASSERT_TRUE(Configure("t", {{"remote.storage.enable", "true"}}));
-  EXPECT_EQ(CodeOf(reset), kNone);
+  EXPECT_EQ(Upload(id, 0, 10), kNone);
 }
 
 class TieringByDefault : public Tiering {
@@ -225,8 +210,6 @@ TEST_F(Tiering, RestoresARoutesPatternVersionButNotItsSkips) {
                               .skips = {{.end = Offset(7)}}};
   const RestoreMetadata restore{
       claim, {metadata::ToRecord(route)}, RestorersOf(service::AllFeatures())};
-  EXPECT_EQ(CodeOf(restore), kInvalidRequest);
-  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kLosslessLevel));
   ASSERT_EQ(CodeOf(restore), kNone);
   EXPECT_EQ(image().routes.Find("copies")->pattern_version, 2);
   EXPECT_TRUE(image().routes.Find("copies")->skips.empty());
@@ -241,7 +224,6 @@ TEST_F(Tiering, RestoresPartitionsIntoTheirLeaderRacks) {
   Replace(with_rack);
   const BucketClaim claim{ClusterId(NextUuid()), 1, true};
   ASSERT_EQ(CodeOf(ClaimBucket{claim}), kNone);
-  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kRacksLevel));
   const metadata::Topic topic{TopicId(NextUuid()), "t", {}};
   const metadata::ConfigKey key{metadata::ConfigScope::kTopic, topic.id.ToString(),
                                 metadata::kLeaderRacksKey};
@@ -276,12 +258,11 @@ TEST_F(Tiering, RefusesRestoredRecordsThatDoNotFit) {
 }
 
 // Delayed and duplicated commits, between failovers and changes of the settings.
-TEST_F(Tiering, NeverDropsRecordsWithoutRetentionOrConsent) {
+TEST_F(Tiering, NeverDropsTheRecordsOfATieredTopicWithoutRetention) {
   std::mt19937_64 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp)
   const auto draw = [&](size_t below) { return static_cast<int64_t>(random() % below); };
   const PartitionId id = Create("t");
   std::vector<CommitRemoteLogs> sent;
-  bool has_consented = false;
   int accepted = 0;
   for (int step = 0; step < 3000 && !HasFailure(); ++step) {
     const metadata::Partition partition = *image().partitions.Find(id);
@@ -293,14 +274,7 @@ TEST_F(Tiering, NeverDropsRecordsWithoutRetentionOrConsent) {
       continue;
     }
     if (draw(10) == 0) {
-      const bool is_on = draw(2) == 0;
-      const bool deletes = draw(3) == 0;
-      const bool was_on = metadata::IsTiered(image(), id.topic);
-      const bool is_set =
-          Configure("t", {{"remote.storage.enable", is_on ? "true" : "false"},
-                          {"remote.log.delete.on.disable", deletes ? "true" : "false"}})
-              .has_value();
-      if (is_set && was_on != is_on) has_consented = !is_on && deletes;
+      ASSERT_TRUE(Configure("t", {{"remote.storage.enable", draw(2) == 0 ? "true" : "false"}}));
       continue;
     }
     RemoteLog next = Successor(id, before.start.value() + draw(2), before.end.value() + draw(4));
@@ -315,7 +289,7 @@ TEST_F(Tiering, NeverDropsRecordsWithoutRetentionOrConsent) {
     EXPECT_EQ(known->generation, before.generation + 1);
     EXPECT_EQ(arrived.commits[0].leader_epoch, partition.leader_epoch);
     EXPECT_TRUE(known->is_active ? !before.is_active || known->end >= before.end
-                                 : before.is_empty() || has_consented);
+                                 : !metadata::IsTiered(image(), id.topic));
   }
   EXPECT_GT(accepted, 200);
 }

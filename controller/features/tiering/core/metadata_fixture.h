@@ -23,7 +23,8 @@ class TieredMetadata {
 
   explicit TieredMetadata(int32_t nodes = 3, uint64_t seed = 1) : seed_(seed) {
     Write(metadata::ToClusterRecord(ClusterId(NextUuid()), {}));
-    Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kTieringLevel));
+    // At this level a topic is tiered only if a setting says so.
+    Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kSafeDefaultsLevel - 1));
     for (NodeId node(1); node <= NodeId(nodes); ++node) {
       RegisterNode command{.node = node, .incarnation = Incarnation(NextUuid())};
       command.directories = {DirectoryId(NextUuid())};

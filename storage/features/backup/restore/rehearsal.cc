@@ -39,8 +39,7 @@ Result<std::vector<std::string>> RehearseRestore(std::string_view encoded) {
   auto backup = DecodeBackup(encoded);
   if (!backup) return std::unexpected(backup.error());
   DropMirroredTails(*backup);
-  metadata::Image cluster;
-  cluster.features = backup->image.features;
+  const metadata::Image cluster;
   const auto preview = PrepareRestore({}, {.image = cluster, .now = backup->taken_at}, *backup);
   if (!preview) return Fail(Error::Kind::kInvalid, preview.error().message);
   RETURN_IF_ERROR(CheckMetadataApplies(*backup, cluster));

@@ -11,7 +11,6 @@
 
 #include "common/base/planted_bug.h"
 #include "common/metadata/apply.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/records.h"
@@ -259,8 +258,7 @@ metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
   const metadata::Topic* source = backup.image.TopicNamed(old.source);
   if (source == nullptr) return route;
   route.source_id = source->id;
-  const bool inherits = metadata::HasRecoveryLevel(cluster);
-  if (inherits) route.inherited_target_partitions = TargetPartitionCount(backup.image, old);
+  route.inherited_target_partitions = TargetPartitionCount(backup.image, old);
   backup.image.ForEachPartition(source->id, [&](const PartitionId& id, const auto&) {
     const auto index = static_cast<size_t>(id.index.value());
     const bool has_start = old.source_id == id.topic && index < old.start_offsets.size();
@@ -270,7 +268,6 @@ metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
       position = saved->second;
     }
     route.start_offsets.push_back(std::min(position.offset, RestoredEnd(backup, id)));
-    if (!inherits) return;
     route.inherited_producers.push_back(MayInheritProducer(backup, id) ? position.producer
                                                                        : kNoProducer);
   });
@@ -280,8 +277,7 @@ metadata::Route RestoredRoute(const Backup& backup, const metadata::Route& old,
 bool MayRepeatCopies(const Backup& backup, const metadata::Route& route, const Image& cluster) {
   const metadata::Route restored = RestoredRoute(backup, route, cluster);
   for (size_t i = 0; i < restored.start_offsets.size(); ++i) {
-    const bool inherits =
-        i < restored.inherited_producers.size() && restored.inherited_producers[i] != kNoProducer;
+    const bool inherits = restored.inherited_producers[i] != kNoProducer;
     const PartitionId source{restored.source_id, PartitionIndex(static_cast<int32_t>(i))};
     // Whoever writes the missing records again has them copied again.
     if (backup.CutOf(source).is_short() || backup.image.IsMirrored(source.topic)) return true;

@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "storage/features/backup/restore/restore_plan.h"
 
 namespace weir::tier {
@@ -25,9 +23,6 @@ void DropMirroredTails(Backup& backup) {
 
 Answer<void> CheckMirrorsFit(const Backup& backup, const metadata::Image& cluster) {
   for (const auto& [name, mirror] : backup.image.mirrors) {
-    const Answer<void> level =
-        metadata::RequireLevel(cluster, metadata::kMirroringLevel, "the backup's mirrors");
-    if (!level) return Refuse(ErrorCode::kOperationNotAttempted, level.error().message);
     const metadata::Mirror* here = cluster.mirrors.Find(name);
     if (here == nullptr || here->source_cluster_id == mirror.source_cluster_id) continue;
     return Refuse(ErrorCode::kOperationNotAttempted,

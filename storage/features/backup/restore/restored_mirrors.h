@@ -18,7 +18,7 @@ bool CanFollowSource(const Backup& backup, const TopicId& id);
 // follow its source again ends before them, and copies them anew.
 void DropMirroredTails(Backup& backup);
 
-// Refuses if the cluster cannot have mirrors yet, or has one of the same name and another source.
+// Refuses if the cluster has a mirror of the same name and another source.
 Answer<void> CheckMirrorsFit(const Backup& backup, const metadata::Image& cluster);
 
 // Nothing for a topic that no mirror has copied.

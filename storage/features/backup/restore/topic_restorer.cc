@@ -10,8 +10,6 @@
 #include <vector>
 
 #include "common/base/concat.h"
-#include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/mirror.h"
 #include "common/metadata/records.h"
@@ -150,7 +148,7 @@ Answer<void> TopicRestorer::CheckRequest(const Request& request) const {
     return Refuse(ErrorCode::kInvalidRequest,
                   "the retention must be a number of milliseconds, or -1 for no limit");
   }
-  return metadata::RequireLevel(image(), metadata::kRecoveryLevel, "restores of one topic");
+  return {};
 }
 
 // The outcome of a job is only for its own caller: the topic may have been deleted again since.

@@ -38,7 +38,6 @@ ClaimMonitor::ClaimMonitor(host::Host host, Status* status, CommitClaim commit,
       scope_(host) {}
 
 void ClaimMonitor::Apply(const metadata::Image& image) {
-  if (!metadata::RequireTieringLevel(image, "a claim")) return;
   const bool is_new_claim = cluster_ != image.cluster_id || claim_ != image.bucket;
   if (!is_new_claim && configs_ == image.configs) return;
   configs_ = image.configs;

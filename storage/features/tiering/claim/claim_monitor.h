@@ -54,7 +54,7 @@ class ClaimMonitor {
   Status& status_;
   const CommitClaim commit_;
   const std::function<void()> changed_;
-  // Nil until the cluster exists at the level that has tiering.
+  // Nil until the cluster exists.
   ClusterId cluster_;
   metadata::BucketClaim claim_;
   // The settings from which interval_ was computed.

@@ -23,7 +23,7 @@ std::optional<Error> ObstacleOf(NodeId node, const Result<node::v1::ReplicaExten
   std::string text;
   if (!extent) {
     text = "cannot be asked (" + extent.error().message +
-           "). Start or upgrade it, or take its replica away with weir partition reassign";
+           "). Start it, or take its replica away with weir partition reassign";
   } else if (!extent->download_error().empty()) {
     text = "cannot download: " + extent->download_error();
   } else if (!is_in_sync && !extent->has_downloaded()) {
