@@ -14,6 +14,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tests/chaos/child.h"
+
 namespace weir::wire {
 namespace {
 
@@ -76,7 +78,10 @@ Lines Recorded() {
   std::stringstream text;
   text << TextOf(Root() / "tests/api/offered.txt");
   for (const fs::path& version : fs::directory_iterator(Root() / "tests/compat")) {
-    text << TextOf(version / "surface.txt");
+    if (!fs::exists(version / "surface.txt.xz")) continue;
+    const chaos::Ended read = chaos::Run({"/usr/bin/xzcat", version / "surface.txt.xz"});
+    CHECK(read.code == 0) << read.output;
+    text << read.output;
   }
   Lines lines;
   for (std::string line; std::getline(text, line);) {

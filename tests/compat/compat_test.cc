@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <fstream>
 #include <map>
 
 #include "client/driver/record_bytes.h"
@@ -37,10 +36,10 @@ std::string PathOf(const std::string& version, const std::string& file) {
 }
 
 std::string TextOf(const std::string& version, const std::string& file) {
-  std::ifstream in(PathOf(version, file));
-  std::string text{std::istreambuf_iterator<char>(in), {}};
-  EXPECT_NE(text, "") << PathOf(version, file);
-  return text;
+  const chaos::Ended read = chaos::Run({"/usr/bin/xzcat", PathOf(version, file + ".xz")});
+  EXPECT_EQ(read.code, 0) << read.output;
+  EXPECT_NE(read.output, "") << PathOf(version, file);
+  return read.output;
 }
 
 using Partition = std::pair<std::string, int32_t>;

@@ -373,4 +373,5 @@ kill $writers
 wait $writers || true
 cat "$work/one" "$work/other" >> "$out/killed.jsonl"
 pack killed
+xz -9e "$out"/*.jsonl "$out"/*.txt
 ls -l "$out"
