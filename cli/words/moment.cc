@@ -2,9 +2,7 @@
 #include "cli/words/moment.h"
 
 #include <charconv>
-#include <chrono>
 #include <cmath>
-#include <cstdio>
 #include <optional>
 
 #include "cli/words/quantity.h"
@@ -93,19 +91,6 @@ Result<WallTime> ParseMoment(std::string_view written, WallTime now) {
                   "milliseconds since 1970 (@ and seconds)");
 }
 
-std::string FormatMoment(WallTime time) {
-  using std::chrono::milliseconds;
-  const std::chrono::sys_time<milliseconds> at{milliseconds(time.ms)};
-  const auto day = std::chrono::floor<std::chrono::days>(at);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss<milliseconds> clock(at - day);
-  char text[64];
-  std::snprintf(
-      text, sizeof text, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", static_cast<int>(date.year()),
-      static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-      static_cast<int>(clock.hours().count()), static_cast<int>(clock.minutes().count()),
-      static_cast<int>(clock.seconds().count()), static_cast<int>(clock.subseconds().count()));
-  return text;
-}
+std::string FormatMoment(WallTime time) { return FormatUtc(time); }
 
 }  // namespace weir::cli

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "common/telemetry/log.h"
+#include "common/text/rfc3339.h"
 
 namespace weir::telemetry {
 namespace {
@@ -90,15 +91,8 @@ Result<int> OpenJsonLog(const std::string& program, const std::string& folder) {
 
 std::string JsonLine(WallTime at, std::string_view level, const std::string& source,
                      std::string_view message) {
-  const time_t seconds = at.ms / 1000;
-  std::tm utc{};
-  char time[32] = {};
-  std::strftime(time, sizeof(time), "%FT%T.", gmtime_r(&seconds, &utc));
   nlohmann::ordered_json line = {
-      {"time", time + std::to_string(1000 + at.ms % 1000).substr(1) + "Z"},
-      {"level", level},
-      {"source", source},
-      {"message", message}};
+      {"time", FormatUtc(at)}, {"level", level}, {"source", source}, {"message", message}};
   constexpr std::string_view kMark = " request_id=";
   const size_t last_word = message.rfind(' ');
   if (last_word != std::string_view::npos && message.substr(last_word).starts_with(kMark)) {

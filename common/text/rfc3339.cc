@@ -27,4 +27,8 @@ std::optional<UnixTime> ParseRfc3339(std::string_view text) {
   return std::nullopt;
 }
 
+std::string FormatUtc(WallTime time, const char* format) {
+  return absl::FormatTime(format, absl::FromUnixMillis(time.ms), absl::UTCTimeZone());
+}
+
 }  // namespace weir

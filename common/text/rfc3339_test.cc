@@ -34,6 +34,11 @@ TEST(Rfc3339, CountsNanosecondsForwardBefore1970) {
   EXPECT_EQ(time.nanos, 250'000'000);
 }
 
+TEST(Rfc3339, IsWrittenInUtcWithMilliseconds) {
+  EXPECT_EQ(FormatUtc({1'714'571'100'050}), "2024-05-01T13:45:00.050Z");
+  EXPECT_EQ(FormatUtc({-1}), "1969-12-31T23:59:59.999Z");
+}
+
 TEST(Rfc3339, NeedsARealDateATimeAndAZone) {
   for (const char* text :
        {"", "infinite-future", "2024-05-01", "2024-05-01T13:45:00", "24-05-01T13:45:00Z",

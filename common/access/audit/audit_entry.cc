@@ -2,15 +2,14 @@
 #include "common/access/audit/audit_entry.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
-#include <ctime>
 #include <nlohmann/json.hpp>
 #include <ranges>
 #include <utility>
 
 #include "common/base/excerpt.h"
 #include "common/security/identity.h"
+#include "common/text/rfc3339.h"
 
 namespace weir::access {
 namespace {
@@ -37,17 +36,6 @@ AuditEntry EntryFor(const host::Caller& caller) {
 std::string_view OutcomeName(AuditOutcome outcome) {
   if (outcome == AuditOutcome::kAllowed) return "allowed";
   return outcome == AuditOutcome::kDenied ? "denied" : "would_deny";
-}
-
-// RFC 3339, in UTC.
-std::string TimeText(WallTime time) {
-  const time_t seconds = time.ms / 1000;
-  tm parts{};
-  gmtime_r(&seconds, &parts);
-  std::array<char, 32> text{};
-  const size_t length = std::strftime(text.data(), text.size(), "%FT%T", &parts);
-  return std::string(text.data(), length) + "." + std::to_string(1000 + time.ms % 1000).substr(1) +
-         "Z";
 }
 
 std::string Dump(const nlohmann::ordered_json& value) {
@@ -97,7 +85,7 @@ AuditEntry DroppedEntry(std::string reason) {
 
 std::string JsonLineOf(const AuditEntry& entry, std::string_view process, WallTime time,
                        int64_t count) {
-  nlohmann::ordered_json line = {{"time", TimeText(time)}, {"process", process}};
+  nlohmann::ordered_json line = {{"time", FormatUtc(time)}, {"process", process}};
   const std::initializer_list<std::pair<const char*, std::string_view>> fields = {
       {"event", entry.event},         {"outcome", entry.outcome},
       {"principal", entry.principal}, {"method", entry.method},

@@ -12,6 +12,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/base/strings.h"
+#include "common/text/rfc3339.h"
 
 namespace weir::host {
 namespace {
@@ -178,13 +179,7 @@ WallTime NotBefore(const X509* certificate) { return WallTimeOf(X509_get0_notBef
 
 WallTime NotAfter(const X509* certificate) { return WallTimeOf(X509_get0_notAfter(certificate)); }
 
-std::string UtcText(WallTime time) {
-  const time_t seconds = time.ms / 1000;
-  tm parts{};
-  gmtime_r(&seconds, &parts);
-  std::array<char, 40> text{};
-  return {text.data(), strftime(text.data(), text.size(), "%F %T UTC", &parts)};
-}
+std::string UtcText(WallTime time) { return FormatUtc(time, "%F %T UTC"); }
 
 AlternativeNames AlternativeNamesOf(const X509* certificate) {
   const Owned<GENERAL_NAMES, GENERAL_NAMES_free> all(static_cast<GENERAL_NAMES*>(

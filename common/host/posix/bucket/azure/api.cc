@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/bucket/azure/api.h"
 
-#include <array>
-#include <ctime>
 #include <map>
 
 #include "common/host/posix/bucket/azure/shared_key.h"
+#include "common/text/rfc3339.h"
 
 namespace weir::cloud::azure {
 namespace {
@@ -14,14 +13,6 @@ using Remedy = Failure::Remedy;
 
 // From this version on, a listing tells the directories of a hierarchical namespace from blobs.
 constexpr const char* kVersion = "2020-10-02";
-
-std::string HttpDate(WallTime time) {
-  const std::time_t seconds = time.ms / 1000;
-  std::tm parts{};
-  gmtime_r(&seconds, &parts);
-  std::array<char, 40> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%a, %d %b %Y %T GMT", &parts)};
-}
 
 Resource ResourceOf(const Operation& operation, const BucketConfig& bucket) {
   const std::string container = bucket.endpoint.path + bucket.name;
@@ -81,7 +72,7 @@ class BlobApi final : public StoreApi {
                          WallTime now) const override {
     HttpRequest request = CommonRequestFor(operation, checksum);
     request.headers["x-ms-version"] = kVersion;
-    request.headers["x-ms-date"] = HttpDate(now);
+    request.headers["x-ms-date"] = FormatUtc(now, "%a, %d %b %Y %T GMT");
     if (operation.kind == Operation::Kind::kPut) request.headers["x-ms-blob-type"] = "BlockBlob";
     const Resource resource = ResourceOf(operation, bucket);
     std::string query = EncodeQuery(resource.query);

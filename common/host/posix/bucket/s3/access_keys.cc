@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <ctime>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <ranges>
@@ -11,6 +10,7 @@
 #include "common/base/excerpt.h"
 #include "common/flags/values.h"
 #include "common/host/posix/bucket/protocol/xml.h"
+#include "common/text/rfc3339.h"
 
 namespace weir::cloud::s3 {
 namespace {
@@ -33,10 +33,7 @@ std::optional<CredentialField> FieldNamed(std::string_view name) {
 
 // As in 2026-01-31T12:00:00Z. Fractions of a second are dropped.
 std::optional<WallTime> ParseUtcTime(const std::string& text) {
-  std::tm parts{};
-  if (!text.ends_with('Z') && !text.ends_with("+00:00")) return std::nullopt;
-  if (strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts) == nullptr) return std::nullopt;
-  return WallTime{int64_t{timegm(&parts)} * 1000};
+  return ParseRfc3339(text).transform([](UnixTime time) { return WallTime{time.seconds * 1000}; });
 }
 
 Result<NamedValues> ValuesOfJson(std::string_view text) {

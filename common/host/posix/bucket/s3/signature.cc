@@ -2,11 +2,11 @@
 #include "common/host/posix/bucket/s3/signature.h"
 
 #include <array>
-#include <ctime>
 #include <utility>
 
 #include "common/base/strings.h"
 #include "common/security/sasl/scram_keys.h"
+#include "common/text/rfc3339.h"
 
 namespace weir::cloud::s3 {
 namespace {
@@ -15,21 +15,12 @@ constexpr auto kSha256 = security::ScramMechanism::kSha256;
 
 std::string Sha256Hex(std::string_view text) { return LowerHex(security::Hash(kSha256, text)); }
 
-// As in 20130524T000000Z.
-std::string BasicTime(WallTime time) {
-  const std::time_t seconds = time.ms / 1000;
-  std::tm parts{};
-  gmtime_r(&seconds, &parts);
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", &parts)};
-}
-
 }  // namespace
 
 Headers Sign(RequestToSign request, const Credentials& credentials, const std::string& region,
              WallTime now) {
   Headers& headers = request.headers;
-  const std::string time = BasicTime(now);
+  const std::string time = FormatUtc(now, "%Y%m%dT%H%M%SZ");
   const std::string day = time.substr(0, time.find('T'));
   headers["x-amz-date"] = time;
   headers.emplace("x-amz-content-sha256", Sha256Hex(""));
