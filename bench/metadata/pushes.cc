@@ -120,7 +120,7 @@ class Pushing {
     auto* feature = hello->add_features();
     feature->set_name("metadata");
     feature->set_min_level(1);
-    feature->set_max_level(1);
+    feature->set_max_level(metadata::SupportedFeatures().front().max_level);
     streams_.back()->OnMessage(edge::Encode(message).front());
     Run();
   }

@@ -16,7 +16,7 @@
 #include "common/consent/hazards.h"
 #include "common/metadata/cluster_config_table.h"
 #include "common/metadata/internal_topics.h"
-#include "common/metadata/pattern_version.h"
+#include "common/pattern/version.h"
 #include "common/security/admin/messages.h"
 #include "common/security/identity.h"
 #include "proto/admin/coordinators.pb.h"
@@ -283,7 +283,7 @@ class ClusterReader {
       Object& object = Add(Kind::kRoute, ShortName(route.name()));
       object.fields["source"].shown = route.source();
       object.fields["owner"].shown = route.owner();
-      if (route.pattern_version() < std::to_underlying(pattern::Version::kTaggedUnions)) {
+      if (route.pattern_version() < std::to_underlying(pattern::kNewestVersion)) {
         object.fields["pattern-version"].shown = std::max(1, route.pattern_version());
       }
       if (!route.invalid_target().empty()) {

@@ -162,7 +162,6 @@ Answer<void> ValidateClientMetricsConfig(std::string_view key, std::string_view 
 }
 
 Answer<void> ValidateSubscription(const Image& image, const std::string& subscription) {
-  RETURN_IF_ERROR(RequireQueuesLevel(image, "subscriptions to client metrics"));
   if (subscription.size() > kConfigWordBytesMax) {
     return Refuse(ErrorCode::kInvalidRequest, "the name of a subscription has at most " +
                                                   std::to_string(kConfigWordBytesMax) + " bytes");

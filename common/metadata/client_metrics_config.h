@@ -54,7 +54,7 @@ EffectiveConfig EffectiveClientMetricsConfig(const Image& image, const std::stri
 
 Answer<void> ValidateClientMetricsConfigKey(std::string_view key);
 Answer<void> ValidateClientMetricsConfig(std::string_view key, std::string_view value);
-// `image` has the change. Checks the feature level, the name and the number of subscriptions.
+// `image` has the change. Checks the name and the number of subscriptions.
 Answer<void> ValidateSubscription(const Image& image, const std::string& subscription);
 
 }  // namespace weir::metadata

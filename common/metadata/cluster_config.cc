@@ -123,38 +123,6 @@ InternalTopicConfig InternalTopicConfigOf(const Image& image, std::string_view t
   return {{number("num.partitions"), number("replication.factor")}, number("segment.bytes")};
 }
 
-bool HasTransactions(const Image& image) {
-  const int32_t* level = image.features.Find(kMetadataFeature);
-  return level != nullptr && *level >= kTransactionsLevel;
-}
-
-bool HasLosslessLevel(const Image& image) {
-  const int32_t* level = image.features.Find(kMetadataFeature);
-  return level != nullptr && *level >= kLosslessLevel;
-}
-
-bool HasDegradationLevel(const Image& image) {
-  const int32_t* level = image.features.Find(kMetadataFeature);
-  return level != nullptr && *level >= kDegradationLevel;
-}
-
-bool HasOperations(const Image& image) {
-  const int32_t* level = image.features.Find(kMetadataFeature);
-  return level != nullptr && *level >= kOperationsLevel;
-}
-
-Answer<void> RequireQueuesLevel(const Image& image, std::string_view what) {
-  return RequireLevel(image, kQueuesLevel, what);
-}
-
-bool HasRecoveryLevel(const Image& image) {
-  return RequireLevel(image, kRecoveryLevel, "").has_value();
-}
-
-bool HasElectionsLevel(const Image& image) {
-  return RequireLevel(image, kElectionsLevel, "").has_value();
-}
-
 Answer<void> RequireLevel(const Image& image, int32_t needed, std::string_view what) {
   const int32_t* level = image.features.Find(kMetadataFeature);
   if (level != nullptr && *level >= needed) return {};

@@ -73,16 +73,7 @@ struct InternalTopicConfig : NewTopicConfig {
 };
 InternalTopicConfig InternalTopicConfigOf(const Image& image, std::string_view topic);
 
-// Whether all nodes are known to be ready for them.
-bool HasTransactions(const Image& image);
-bool HasOperations(const Image& image);
-bool HasLosslessLevel(const Image& image);
-bool HasDegradationLevel(const Image& image);
-bool HasRecoveryLevel(const Image& image);
-bool HasElectionsLevel(const Image& image);
-// Refuses with UNSUPPORTED_VERSION below kQueuesLevel. `what` is a plural, such as "routes".
-Answer<void> RequireQueuesLevel(const Image& image, std::string_view what);
-// The same for any level of features.h.
+// Refuses with UNSUPPORTED_VERSION below a level of features.h. `what` is a plural.
 Answer<void> RequireLevel(const Image& image, int32_t needed, std::string_view what);
 
 bool ReturnsToPreferredLeaders(const Image& image);

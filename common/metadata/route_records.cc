@@ -46,7 +46,7 @@ v1::Record ToRecord(const Route& route) {
   out.set_owner_host(route.owner.host);
   out.set_owner_created_at(route.owner.user_created_at.value());
   out.set_paused(route.is_paused);
-  // A process from before level 8 rejects a record that has the field.
+  // Stored records of version 1 lack the field, and a record must read back as it was written.
   if (route.pattern_version > 1) out.set_pattern_version(route.pattern_version);
   for (const RouteSkip& skip : route.skips) *out.add_skips() = ToRecord(skip);
   for (ProducerId id : route.inherited_producers) out.add_inherited_producers(id.value());

@@ -40,8 +40,7 @@ struct Partition {
   // (KIP-966). Invariant: among the replicas, none of them in the ISR.
   std::vector<NodeId> eligible_leaders;
   // Ascending. Their data folders are older copies, in which anything may be missing, and they have
-  // not caught up yet. Invariant: among the replicas, none of them in the ISR or eligible. Empty
-  // below kOutdatedLevel.
+  // not caught up yet. Invariant: among the replicas, none of them in the ISR or eligible.
   std::vector<NodeId> outdated;
   // kNoNode: nobody leads.
   NodeId leader = kNoNode;

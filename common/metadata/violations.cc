@@ -4,7 +4,6 @@
 #include <set>
 #include <sstream>
 
-#include "common/metadata/features.h"
 #include "common/metadata/image.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/mirror.h"
@@ -184,9 +183,6 @@ class Inspection {
 
   void InspectSecurity() {
     const security::State& state = image_.security;
-    const int32_t* level = image_.features.Find(kMetadataFeature);
-    Expect(state == security::State() || (level != nullptr && *level >= kSecurityLevel),
-           "there are security records below level ", kSecurityLevel);
     Expect(state.users.empty() || !state.decoy_seed.empty(), "there are users, but no decoy seed");
     for (const auto& [id, token] : state.tokens) {
       Expect(token.expires_at <= token.renewable_until, "delegation token ", id,
@@ -195,16 +191,8 @@ class Inspection {
   }
 
   void InspectRoutes() {
-    const int32_t* level = image_.features.Find(kMetadataFeature);
-    Expect(image_.routes.empty() || (level != nullptr && *level >= kQueuesLevel),
-           "there are routes below level ", kQueuesLevel);
     for (const auto& [name, route] : image_.routes) {
       Expect(!route.rules.empty(), "route ", name, " has no rules");
-      Expect((route.pattern_version == 1 && route.skips.empty()) ||
-                 (level != nullptr && *level >= kLosslessLevel),
-             "route ", name, " needs level ", kLosslessLevel);
-      Expect(route.pattern_version < 3 || (level != nullptr && *level >= kSchemasLevel), "route ",
-             name, " needs level ", kSchemasLevel);
       Expect(route.invalid_target != route.source &&
                  std::ranges::count(route.rules, route.source, &RouteRule::target) == 0,
              "route ", name, " writes to its own source");
@@ -212,12 +200,6 @@ class Inspection {
   }
 
   void InspectRemoteLogs() {
-    const int32_t* level = image_.features.Find(kMetadataFeature);
-    const bool is_unused = image_.remote_logs.empty() && image_.bucket.origin.is_nil();
-    Expect(is_unused || (level != nullptr && *level >= kTieringLevel),
-           "tiered storage is used below level ", kTieringLevel);
-    Expect(image_.backups.empty() || (level != nullptr && *level >= kLosslessLevel),
-           "backups are registered below level ", kLosslessLevel);
     for (const auto& [id, log] : image_.remote_logs) {
       const Partition* partition = image_.partitions.Find(id);
       Expect(partition != nullptr, "the remote log of ", id, " has no partition");
@@ -227,9 +209,6 @@ class Inspection {
   }
 
   void InspectMirrors() {
-    const int32_t* level = image_.features.Find(kMetadataFeature);
-    Expect(image_.mirrors.empty() || (level != nullptr && *level >= kMirroringLevel),
-           "there are mirrors below level ", kMirroringLevel);
     for (const auto& [name, mirror] : image_.mirrors) {
       for (const auto* copied : {&mirror.copied_acls, &mirror.copied_members, &mirror.copied_quotas,
                                  &mirror.acl_echoes, &mirror.quota_echoes}) {

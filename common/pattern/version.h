@@ -18,9 +18,12 @@ enum class Version : int32_t {
   kTaggedUnions = 4,
 };
 
+// What the patterns of a new route mean. Raising it needs a feature level.
+inline constexpr Version kNewestVersion = Version::kTaggedUnions;
+
 // Which values are parsed. The others count as not JSON.
 enum class JsonSupport : uint8_t {
-  // Those of JsonParser::ParseCommon, which are all that a node from before level 8 parses.
+  // Those of JsonParser::ParseCommon, which are all that the oldest routes have parsed.
   kCommon,
   kAll,
 };

@@ -132,13 +132,12 @@ void ResetOthers(const metadata::Image& tip, ConfigChange* change) {
 }
 
 // The owner comes and goes with the name of the dead-letter topic.
-void FollowDeadLetterTopic(const metadata::Image& tip, const UpdateConfigs& command,
-                           ConfigChange* change) {
+void FollowDeadLetterTopic(const UpdateConfigs& command, ConfigChange* change) {
   const auto key = &Settings::value_type::first;
   const bool is_set = std::ranges::count(change->set, metadata::kDeadLetterTopicKey, key) > 0;
   if (!is_set && std::ranges::count(change->reset, metadata::kDeadLetterTopicKey) == 0) return;
   std::erase(change->reset, metadata::kDeadLetterOwnerKey);
-  if (is_set && command.dead_letter_owner && metadata::HasDegradationLevel(tip)) {
+  if (is_set && command.dead_letter_owner) {
     change->set.emplace_back(metadata::kDeadLetterOwnerKey, TextOf(*command.dead_letter_owner));
   } else {
     change->reset.emplace_back(metadata::kDeadLetterOwnerKey);
@@ -167,7 +166,7 @@ Answer<ConfigChange> ChangeIn(const metadata::Image& tip, const UpdateConfigs& a
     if (!valid) return std::unexpected(valid.error());
   }
   if (command.resets_others) ResetOthers(tip, &*change);
-  if (command.scope == ConfigScope::kGroup) FollowDeadLetterTopic(tip, command, &*change);
+  if (command.scope == ConfigScope::kGroup) FollowDeadLetterTopic(command, &*change);
   return change;
 }
 

@@ -26,40 +26,7 @@ std::set<TopicId> Differing(const metadata::Image& image) {
   return topics;
 }
 
-bool HasRemoteRecords(const metadata::Image& image, const TopicId& topic) {
-  auto at = image.remote_logs.LowerBound({topic, PartitionIndex(0)});
-  for (; at != image.remote_logs.end() && at->first.topic == topic; ++at) {
-    if (!at->second.is_empty()) return true;
-  }
-  return false;
-}
-
-Answer<void> CheckTurningOff(const metadata::Image& tip, const metadata::Image& wanted,
-                             const TopicId& topic) {
-  if (!HasRemoteRecords(tip, topic) || !metadata::IsTiered(tip, topic)) return {};
-  if (metadata::IsTiered(wanted, topic)) return {};
-  if (metadata::TopicConfigOf(wanted, topic).tiering.deletes_on_disable) return {};
-  // From this level on, the replicas download the records first.
-  if (metadata::HasLosslessLevel(tip)) return {};
-  return Refuse(
-      ErrorCode::kInvalidConfig,
-      "topic '" + tip.topics.Find(topic)->name +
-          "' has records in the bucket, which the replicas can download only after weir "
-          "cluster upgrade: run that first, or set remote.log.copy.disable=true instead to "
-          "stop the uploads, or also set remote.log.delete.on.disable=true to delete them");
-}
-
 }  // namespace
-
-Answer<void> CheckSettingLevel(const metadata::Image& tip, std::string_view key) {
-  if (key.ends_with(".racks"))
-    return metadata::RequireLevel(tip, metadata::kRacksLevel, "the settings of racks");
-  if (key.ends_with(".context.name"))
-    return metadata::RequireLevel(tip, metadata::kSchemaContextsLevel,
-                                  "the schema contexts of topics");
-  if (!key.starts_with("confluent.") && !key.starts_with("weir.schema.validation.")) return {};
-  return metadata::RequireLevel(tip, metadata::kSchemasLevel, "the settings of schema validation");
-}
 
 Answer<void> CheckLeaderRacks(const metadata::Image& tip, const metadata::Image& wanted,
                               const TopicId& topic) {
@@ -88,20 +55,8 @@ Answer<void> CheckTieringChange(const metadata::Image& tip, const metadata::Imag
   const TopicId changed = only.value_or(TopicId());
   const bool was_tiered =
       (!only || tip.topics.Contains(changed)) && metadata::IsTiered(tip, changed);
-  const bool is_tiered = metadata::IsTiered(wanted, changed);
-  if (was_tiered == is_tiered) return {};
-  if (is_tiered) {
-    const std::string what = "remote.storage.enable=true";
-    if (auto allowed = metadata::RequireTieringLevel(tip, what); !allowed) {
-      return Refuse(ErrorCode::kInvalidConfig, allowed.error().message);
-    }
-    return metadata::RequireBuckets(tip, what);
-  }
-  if (only) return CheckTurningOff(tip, wanted, *only);
-  for (const auto& [id, topic] : tip.topics) {
-    if (auto allowed = CheckTurningOff(tip, wanted, id); !allowed) return allowed;
-  }
-  return {};
+  if (was_tiered || !metadata::IsTiered(wanted, changed)) return {};
+  return metadata::RequireBuckets(tip, "remote.storage.enable=true");
 }
 
 Answer<void> CheckConfigBytes(const metadata::Image& tip, const metadata::Image& wanted) {

@@ -10,9 +10,6 @@
 
 namespace weir::decide {
 
-// UNSUPPORTED_VERSION for a setting, while a process that would ignore it may still be running.
-Answer<void> CheckSettingLevel(const metadata::Image& tip, std::string_view key);
-
 // INVALID_CONFIG if `wanted` adds a leader rack that no node is in. The nil topic is the cluster.
 Answer<void> CheckLeaderRacks(const metadata::Image& tip, const metadata::Image& wanted,
                               const TopicId& topic);
@@ -28,7 +25,7 @@ Answer<void> CheckConfigsTogether(const metadata::Image& tip, const metadata::Im
                                   const std::optional<TopicId>& only);
 
 // `wanted` is as above. INVALID_CONFIG if it turns tiering on in a cluster that is not ready for
-// it, or turns it off and thereby deletes records without remote.log.delete.on.disable.
+// it.
 Answer<void> CheckTieringChange(const metadata::Image& tip, const metadata::Image& wanted,
                                 const std::optional<TopicId>& only);
 

@@ -106,7 +106,7 @@ class World {
 
   void Run(int steps) {
     metadata::v1::Entry born;
-    *born.add_records() = metadata::ToFeatureRecord("metadata", has_mirrors_ ? LevelMax() : 1);
+    *born.add_records() = metadata::ToFeatureRecord("metadata", 1);
     Write(born);
     for (int32_t i = 1; i <= kNodes; ++i) Do(Registration(NodeId(i), true));
     for (int i = 0; i < steps && !testing::Test::HasFailure(); ++i) Do(Next());
@@ -122,7 +122,8 @@ class World {
   const std::set<int>& mirror_changes() const { return mirror_changes_; }
 
  private:
-  int32_t LevelMax() const { return has_mirrors_ ? metadata::kMirroringLevel : 2; }
+  static constexpr int32_t kLevelMax = 2;
+
   uint64_t Draw(uint64_t below) { return random_() % below; }
   bool Chance(int percent) { return Draw(100) < static_cast<uint64_t>(percent); }
   NodeId AnyNode() { return NodeId(static_cast<int32_t>(1 + Draw(kNodes))); }
@@ -154,7 +155,7 @@ class World {
     auto own = static_cast<uint64_t>(1000 + node.value());
     command.directories = {Made<DirectoryId>(keeps_disk ? own : own + 1000 * (1 + Draw(3)))};
     if (Chance(30)) command.directories.push_back(Made<DirectoryId>(own + 500));
-    command.features = {{"metadata", 1, Chance(90) ? LevelMax() : 1}};
+    command.features = {{"metadata", 1, Chance(90) ? kLevelMax : 1}};
     const metadata::Node* known = image_.nodes.Find(node);
     for (size_t i = 0; i < command.directories.size(); ++i) {
       // What it had when it told its mark last, or an older copy of that.
@@ -488,7 +489,7 @@ class World {
       const metadata::Node* node = image_.nodes.Find(NodeId(i));
       if (!node || !node->failed_directories.empty()) {
         RegisterNode command = Registration(NodeId(i), true);
-        command.features = {{"metadata", 1, LevelMax()}};
+        command.features = {{"metadata", 1, kLevelMax}};
         Do(command);
       }
       node = image_.nodes.Find(NodeId(i));

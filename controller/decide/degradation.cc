@@ -176,7 +176,7 @@ void Degradation::Limit(const metadata::Image& image, const NodeSymptoms& report
     MarkCount& count = each.evidence.kind == Kind::kSlow ? slow_marks : other_marks;
     const bool is_new =
         !each.place.IsMarkedIn(image) && !count.HasJustCounted(each.place.node, now);
-    if (!config.is_enabled || !metadata::HasDegradationLevel(image)) {
+    if (!config.is_enabled) {
       each.action = Action::kTurnedOff;
     } else if (!IsAtAStandstill(image, each) && IsNeeded(image, each.place, leaving)) {
       each.action = Action::kNeeded;

@@ -29,7 +29,6 @@ class DegradationTest : public testing::Test {
   static DirectoryId DiskOf(int node) { return DirectoryId(Uuid::FromRandom(1, node)); }
 
   DegradationTest() {
-    image_.features.Set(metadata::kMetadataFeature, metadata::kDegradationLevel);
     for (int id = 1; id <= 5; ++id) {
       metadata::Node node;
       node.id = NodeId(id);

@@ -46,22 +46,15 @@ ElectionRules RulesUnder(const metadata::ElectionConfig& config, const metadata:
   rules.min_insync = metadata::EffectiveMinInsync(config, partition);
   rules.may_be_unclean = config.unclean_leader_election;
   rules.in_leader_racks = config.leader_racks.NodesAmong(image, partition.replicas);
-  rules.awaits_last_leader =
-      metadata::HasElectionsLevel(image) && metadata::FollowerWaitOf(image) > Duration();
+  rules.awaits_last_leader = metadata::FollowerWaitOf(image) > Duration();
   return rules;
-}
-
-// Older versions do not know such a field of a record.
-bool NamesOutdated(const metadata::Image& image) {
-  const int32_t* level = image.features.Find(metadata::kMetadataFeature);
-  return level != nullptr && *level >= metadata::kOutdatedLevel;
 }
 
 // The replica's log may lack anything. Where nobody else has all of it, nobody leads.
 metadata::Partition WithOutdated(Draft& draft, const PartitionId& id,
                                  const metadata::Partition& known, NodeId node) {
   metadata::Partition left = WithoutLogOf(node, known, draft.RulesFor(id, known, node));
-  if (NamesOutdated(draft.image()) && !left.IsOutdated(node)) {
+  if (!left.IsOutdated(node)) {
     left.outdated.insert(std::ranges::lower_bound(left.outdated, node), node);
   }
   return left;

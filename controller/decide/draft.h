@@ -37,7 +37,6 @@ class Draft {
     std::erase_if(partition.outdated, [&](NodeId node) {
       return partition.IsInSync(node) || partition.IsEligible(node) || !partition.ReplicaOn(node);
     });
-    if (!metadata::HasElectionsLevel(image_)) partition.unclean_epoch = kNoLeaderEpoch;
     const metadata::Partition* known = image_.partitions.Find(id);
     if (known && *known == partition) return;
     if (known) partition.partition_epoch = known->partition_epoch + 1;

@@ -87,6 +87,9 @@ TEST_F(LargeWork, IsDecidedInParts) {
   EXPECT_EQ(Count(is_alone), kAll);
   EXPECT_EQ(Count(has_eligible), kAll);
   UpdateConfigs configs{.scope = metadata::ConfigScope::kCluster};
+  // Otherwise only the leader may have the latest records, and its cache must not be trusted.
+  configs.set = {{"weir.acks.follower.wait.ms", "0"}};
+  EXPECT_GE(Decide(configs), 1);
   configs.set = {{"weir.durability", "cache"}};
   EXPECT_EQ(Decide(configs), 1);
   configs.set = {{"weir.durability", "flush"}};

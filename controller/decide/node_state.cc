@@ -125,9 +125,6 @@ Decision Decide(const metadata::Image& tip, const HandOver& command, Now) {
 Decision Decide(const metadata::Image& tip, const MarkDegraded& command, Now) {
   auto node = Registered(tip, command.node, command.epoch);
   if (!node) return {std::nullopt, std::unexpected(node.error())};
-  if (!metadata::HasDegradationLevel(tip)) {
-    return RefuseDecision(ErrorCode::kUnsupportedVersion, "that needs level 9 of \"metadata\"");
-  }
   Draft draft(tip);
   node->slow_directories = command.slow_directories;
   node->is_isolated = command.is_isolated;

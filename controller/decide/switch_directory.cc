@@ -12,8 +12,6 @@ namespace weir::decide {
 namespace {
 
 Answer<void> CheckSwitch(const metadata::Image& tip, const SwitchDirectory& command) {
-  auto level = metadata::RequireTieringLevel(tip, "a move between data directories");
-  if (!level) return level;
   const metadata::Node* node = tip.nodes.Find(command.node);
   if (node == nullptr || node->epoch != command.node_epoch) {
     return Refuse(ErrorCode::kStaleBrokerEpoch, "the node has registered again");

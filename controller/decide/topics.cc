@@ -145,9 +145,6 @@ Decision Decide(const metadata::Image& tip, const CreateTopic& command, Now now)
                           "a request sets " + std::to_string(kConfigsMax) + " configs at most");
   }
   for (const auto& [key, value] : command.configs) {
-    if (auto allowed = CheckSettingLevel(tip, key); !allowed) {
-      return {std::nullopt, std::unexpected(allowed.error())};
-    }
     if (auto valid = metadata::ValidateTopicConfig(key, value); !valid) {
       return {std::nullopt, std::unexpected(valid.error())};
     }

@@ -104,16 +104,6 @@ Answer<void> CheckGroupConfigs(const metadata::Image& wanted, const ConfigChange
   return metadata::ValidateGroupConfigBounds(wanted);
 }
 
-Answer<void> CheckTieringConfigs(const metadata::Image& tip, const metadata::Image& wanted,
-                                 const ConfigChange& change) {
-  // A process of an earlier version does not know these keys.
-  for (const auto& [key, value] : change.set) {
-    if (!key.starts_with("weir.remote.")) continue;
-    if (auto allowed = metadata::RequireTieringLevel(tip, key); !allowed) return allowed;
-  }
-  return CheckTieringChange(tip, wanted, change.topic);
-}
-
 // What differs from what is set already.
 std::vector<metadata::v1::Record> RecordsOf(const metadata::Image& tip,
                                             const ConfigChange& change) {
@@ -158,15 +148,10 @@ Decision Decide(const metadata::Image& tip, const UpdateConfigs& command, Now) {
       return {std::nullopt, std::unexpected(fits.error())};
     }
   }
-  for (const auto& [key, value] : change->set) {
-    if (auto allowed = CheckSettingLevel(tip, key); !allowed) {
-      return {std::nullopt, std::unexpected(allowed.error())};
-    }
-  }
   if (auto known = CheckLeaderRacks(tip, wanted, topic.value_or(TopicId())); !known) {
     return {std::nullopt, std::unexpected(known.error())};
   }
-  if (auto allowed = CheckTieringConfigs(tip, wanted, *change); !allowed) {
+  if (auto allowed = CheckTieringChange(tip, wanted, topic); !allowed) {
     return {std::nullopt, std::unexpected(allowed.error())};
   }
   if (IsJudgedTogether(*change)) {

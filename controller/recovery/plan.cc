@@ -101,9 +101,9 @@ Partition Renewed(Partition partition, Era era, bool is_in_doubt) {
 }
 
 bool CanSearchBucket(const Image& image) {
-  return !image.bucket.origin.is_nil() && metadata::HasRecoveryLevel(image) &&
-         std::ranges::any_of(image.nodes,
-                             [](const auto& each) { return metadata::HasBucket(each.second); });
+  return !image.bucket.origin.is_nil() && std::ranges::any_of(image.nodes, [](const auto& each) {
+    return metadata::HasBucket(each.second);
+  });
 }
 
 // Its topic may have been tiered since. With an active remote log, the leader takes back what the

@@ -63,8 +63,7 @@ std::string_view Consequence(const decide::Diagnosis& diagnosis) {
                                            : "Nothing is moved, because it is never idle, so a "
                                              "fault cannot be told from load";
     case Action::kTurnedOff:
-      return "Nothing is moved, because that needs weir.self.healing.enable and level 9 of the "
-             "feature metadata";
+      return "Nothing is moved, because weir.self.healing.enable is false";
     case Action::kNodeLimit:
       return "Nothing is moved, because weir.self.healing.max.nodes.percent is reached";
     case Action::kRateLimit:

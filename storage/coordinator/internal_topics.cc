@@ -47,12 +47,6 @@ void InternalTopics::Ensure(const std::string& topic, Done done) {
   waiting_[topic].push_back(std::move(done));
   if (waiting_[topic].size() > 1) return;
   if (image.index == LogIndex(0)) return Finish(topic, "this node has not heard of its cluster");
-  if (topic == metadata::kTransactionsTopic && !metadata::HasTransactions(image)) {
-    return Finish(topic,
-                  "once all processes run this version, allow transactions by: weir feature "
-                  "upgrade metadata " +
-                      std::to_string(metadata::kTransactionsLevel));
-  }
   Make(topic);
 }
 

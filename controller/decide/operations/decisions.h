@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The decisions about operations, as those of ../decisions.h. Below kOperationsLevel none of them
-// writes anything. Pure.
+// The decisions about operations, as those of ../decisions.h. Pure.
 #pragma once
 
 #include "controller/decide/decisions.h"

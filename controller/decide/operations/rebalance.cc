@@ -32,14 +32,6 @@ void Record(Ledger& ledger, Operation& operation, const PlannedMoves& moves) {
 }  // namespace
 
 Answer<void> CheckRebalance(const Image& image) {
-  if (!metadata::HasOperations(image)) {
-    const std::string level = std::to_string(metadata::kOperationsLevel);
-    return Refuse(ErrorCode::kOperationNotAttempted,
-                  "a rebalance needs level " + level +
-                      " of feature 'metadata': upgrade every controller and node, then run 'weir "
-                      "feature upgrade metadata " +
-                      level + "'");
-  }
   for (const auto& [id, operation] : image.operations) {
     if (operation.has_ended() || operation.kind == metadata::OperationKind::kMove) continue;
     const std::string number = std::to_string(id.value());

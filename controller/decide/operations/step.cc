@@ -217,12 +217,10 @@ class Step {
 }  // namespace
 
 Decision Decide(const Image& tip, const OperationStep& command, Now now) {
-  if (!metadata::HasOperations(tip)) return {std::nullopt, Decided{}};
   return Step(tip, command, now).Run();
 }
 
 std::optional<size_t> CostOfStep(const Image& image) {
-  if (!metadata::HasOperations(image)) return std::nullopt;
   if (std::ranges::any_of(image.nodes,
                           [](const auto& each) { return each.second.is_draining(); })) {
     return image.moves.size() + image.partitions.size();

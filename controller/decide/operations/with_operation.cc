@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Moves, drains and upgrades are decided without a thought of operations, as they must be below
-// kOperationsLevel. Here they get theirs.
+// Moves, drains and upgrades are decided without a thought of operations. Here they get theirs.
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
@@ -75,7 +74,6 @@ void Amend(Decision& decision, const Image& tip, const C& command, Now now) {
   if (decision.entry) {
     for (const auto& record : decision.entry->records()) ledger.draft().Add(record);
   }
-  if (!metadata::HasOperations(ledger.image())) return;
   const OperationId operation = Track(ledger, tip, command);
   decision = std::move(ledger).Finish(operation);
 }

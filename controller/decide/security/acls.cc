@@ -27,11 +27,6 @@ Answer<Outcome> AddChange(Draft& draft, const CreateAcls& change) {
   RETURN_IF_ERROR(CheckNamedCount(change.acls.size(), "ACLs"));
   for (const security::Acl& acl : change.acls) {
     RETURN_IF_ERROR(security::ValidateForStorage(acl));
-    if (acl.resource_type == security::ResourceType::kSubject) {
-      const auto level =
-          metadata::RequireLevel(draft.image(), metadata::kSchemasLevel, "ACLs on subjects");
-      if (!level) return std::unexpected(level.error());
-    }
     const auto& stored = draft.image().security.acls;
     if (stored.Contains(acl)) continue;
     if (stored.size() >= kClusterAclsMax)

@@ -20,14 +20,6 @@ std::unexpected<Refusal> RefuseOverLimit(std::string_view holder, size_t limit,
 }
 
 Decision Decide(const metadata::Image& tip, const ChangeSecurity& command, Now now) {
-  const int32_t* level = tip.features.Find(metadata::kMetadataFeature);
-  if (level == nullptr || *level < metadata::kSecurityLevel) {
-    return RefuseDecision(ErrorCode::kUnsupportedVersion,
-                          "users, ACLs, roles, quotas and delegation tokens need level " +
-                              std::to_string(metadata::kSecurityLevel) +
-                              " of feature 'metadata': upgrade every controller and node, then run "
-                              "'weir cluster upgrade'");
-  }
   Draft draft(tip);
   Answer<Outcome> answer = std::visit(
       [&](const auto& change) {

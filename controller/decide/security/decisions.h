@@ -6,7 +6,7 @@
 
 namespace weir::decide {
 
-// UNSUPPORTED_VERSION below kSecurityLevel. A change is made whole, or not at all.
+// A change is made whole, or not at all.
 Decision Decide(const metadata::Image& tip, const ChangeSecurity& command, Now now);
 
 }  // namespace weir::decide

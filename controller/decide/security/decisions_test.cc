@@ -53,18 +53,11 @@ CreateToken TokenOf(const std::string& id, const std::string& owner) {
 
 class SecurityDecisions : public testing::Test {
  protected:
-  SecurityDecisions() { SetLevel(metadata::kSecurityLevel); }
-
   void TearDown() override {
     EXPECT_EQ(metadata::Violations(image_), std::vector<std::string>());
     EXPECT_TRUE(metadata::ReadSnapshot(metadata::WriteSnapshot(image_)) == image_);
   }
 
-  void SetLevel(int32_t level) {
-    metadata::v1::Entry entry;
-    *entry.add_records() = metadata::ToFeatureRecord(metadata::kMetadataFeature, level);
-    Write(entry);
-  }
   void Write(const metadata::v1::Entry& entry) {
     image_ = machine_.Apply(image_, entry, {image_.index.value() + 1, 1});
     log_.push_back(entry);
@@ -102,18 +95,6 @@ class SecurityDecisions : public testing::Test {
   std::vector<metadata::v1::Entry> log_;
   WallTime now_{1000};
 };
-
-TEST_F(SecurityDecisions, NeedTheSecurityLevel) {
-  SetLevel(metadata::kSecurityLevel - 1);
-  const auto refused = Submit({CreateRole{"readers"}});
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, kUnsupportedVersion);
-  EXPECT_TRUE(refused.error().message.contains("weir cluster upgrade"));
-  EXPECT_EQ(AddUser("alice"), kUnsupportedVersion);
-  EXPECT_EQ(Do(CreateAcls{{TopicAcl("orders")}}), kUnsupportedVersion);
-  SetLevel(metadata::kSecurityLevel);
-  EXPECT_EQ(Do(CreateRole{"readers"}), kNone);
-}
 
 TEST_F(SecurityDecisions, WriteTheDecoySeedWithTheFirstUserOnly) {
   ASSERT_EQ(AddUser("alice"), kNone);

@@ -14,9 +14,6 @@ constexpr size_t kMovesMax = 4;
 
 Answer<void> CheckMove(const Partitions& partitions, const PartitionId& id,
                        const Directory& target) {
-  auto level =
-      metadata::RequireTieringLevel(partitions.kept().image(), "a move between data directories");
-  if (!level) return level;
   const partition::Partition* replica = partitions.Find(id);
   const uint64_t bytes = replica != nullptr && replica->is_open() ? replica->log()->bytes() : 0;
   if (target.free() && *target.free() < target.min_free() + bytes) {

@@ -285,7 +285,7 @@ Answer<void> Groups::Run(const Case& at, const share::Command auto& command) {
 }
 
 Answer<void> Groups::Run(const Case& at, const streams::Heartbeat& heartbeat) {
-  if (auto valid = streams::Validate(at.turn.image, at.id, heartbeat); !valid) return valid;
+  if (auto valid = streams::Validate(at.id, heartbeat); !valid) return valid;
   if (heartbeat.claim.epoch == 0 && std::holds_alternative<ClassicGroup>(at.group) &&
       IsIdle(at.group)) {
     streams::CreateGroup(at.turn, at.id);

@@ -17,10 +17,7 @@ class CopyOffsetsTest : public ShareTest {
   // Where the fixture's clock begins.
   static constexpr int64_t kStartMs = 1'700'000'000'000;
 
-  CopyOffsetsTest() {
-    image_.features.Set(metadata::kMetadataFeature, metadata::kMirroringLevel);
-    Mirror(MirrorPhase::kCopying);
-  }
+  CopyOffsetsTest() { Mirror(MirrorPhase::kCopying); }
 
   void Mirror(MirrorPhase phase, int64_t since_ms = 0) {
     image_.mirrored_topics.Set(

@@ -25,9 +25,7 @@ std::unexpected<Refusal> RefuseWriter() {
                 "the state was reset or has another writer: load it again");
 }
 
-// An earlier node would neither use nor erase the record.
 void RememberTopic(group::Turn& turn, const std::string& id, const std::string& topic) {
-  if (!metadata::HasLosslessLevel(turn.image)) return;
   if (At(turn.state().shares, id).topics.Contains(topic)) return;
   turn.Write(TopicRecord(id, topic, /*is_read=*/true));
 }
@@ -122,7 +120,6 @@ Answer<Done> GroupProgress::Run(const WriteState& write) {
     if (is_repeated && !PLANTED_BUG("share state: a late write is applied")) return Done{};
     checkpoint.sequence = write.sequence;
     checkpoint.progress = write.progress;
-    if (!metadata::HasRecoveryLevel(turn_.image)) checkpoint.progress->expired_count = 0;
   }
   for (const auto& [index, records] : write.pages) {
     turn_.Write(PageRecord(id_, write.partition, index, records));

@@ -160,7 +160,8 @@ TEST_F(ShareProgress, OfADeletedTopicIsHiddenAndThenSwept) {
   EXPECT_EQ(Try(late), "UNKNOWN_TOPIC_ID");
   Pass(config_.offsets_checked_every + group::seconds(1));
   EXPECT_TRUE(At(state_.shares, {"key"}).partitions.empty());
-  EXPECT_EQ(LoadAll(kFirst), Loaded());
+  // The group has read a topic of this name, so it reads the new one from its start.
+  EXPECT_EQ(LoadAll(kFirst), Loaded{Progress{}});
 }
 
 TEST_F(ShareProgress, DoesNotExpire) {

@@ -8,8 +8,6 @@ namespace {
 
 class ShareTopics : public ShareTest {
  protected:
-  ShareTopics() { image_.features.Set(metadata::kMetadataFeature, metadata::kLosslessLevel); }
-
   // Otherwise the leader applies share.auto.offset.reset.
   bool StartsAtZero(const PartitionId& partition) {
     const Writer writer{LeaderEpoch(0), ++load_number_};
@@ -27,8 +25,7 @@ class ShareTopics : public ShareTest {
   int64_t load_number_ = 0;
 };
 
-TEST_F(ShareTopics, StartOnlyAddedPartitionsAtZeroAtEveryLevel) {
-  image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel);
+TEST_F(ShareTopics, StartOnlyAddedPartitionsAtZero) {
   EXPECT_FALSE(StartsAtZero(Orders(1)));
   AddPartition(4);
   AddPartition(5);
@@ -38,7 +35,6 @@ TEST_F(ShareTopics, StartOnlyAddedPartitionsAtZeroAtEveryLevel) {
   EXPECT_FALSE(StartsAtZero(Orders(0)));
   EXPECT_FALSE(StartsAtZero(Orders(3)));
   EXPECT_FALSE(StartsAtZero({AddTopic("other", 1), PartitionIndex(0)}));
-  EXPECT_TRUE(At(state_.shares, {"key"}).topics.empty());
 }
 
 TEST_F(ShareTopics, AreReadFromZeroWhenTheyAreRecreated) {

@@ -24,8 +24,6 @@ class ShareTest : public group::GroupsTest {
     bool operator==(const Loaded&) const = default;
   };
 
-  ShareTest() { image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel); }
-
   static Heartbeat Joining(MemberId member, std::set<std::string> topics = {"orders"}) {
     return {.member = std::move(member), .topics = std::move(topics)};
   }

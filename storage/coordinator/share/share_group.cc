@@ -27,7 +27,6 @@ int64_t HashOf(const PartitionCounts& counts) {
 }  // namespace
 
 Answer<void> CreateGroup(group::Turn& turn, const std::string& id) {
-  RETURN_IF_ERROR(metadata::RequireQueuesLevel(turn.image, "share groups"));
   const GroupState& earlier = At(turn.state().shares, id);
   if (!earlier.partitions.empty() || !earlier.topics.empty()) return RefuseUntilErased();
   turn.Write(EpochRecord(id, 1, 0));

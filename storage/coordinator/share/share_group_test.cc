@@ -119,10 +119,6 @@ TEST_F(ShareMembers, CreateNoGroupWithAnInvalidHeartbeatOrAtAnEarlierLevel) {
     EXPECT_EQ(Try(each), "INVALID_REQUEST");
   }
   EXPECT_EQ(Try(Heartbeat{"a", 1}), "GROUP_ID_NOT_FOUND");
-  image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel - 1);
-  EXPECT_EQ(Try(Joining("a")), "UNSUPPORTED_VERSION");
-  EXPECT_EQ(Try(LoadBy({LeaderEpoch(0), 1})), "UNSUPPORTED_VERSION");
-  EXPECT_EQ(Try(ResetTo(0)), "UNSUPPORTED_VERSION");
   EXPECT_TRUE(log_.empty());
 }
 

@@ -99,8 +99,7 @@ struct GroupState {
   PersistentMap<MemberId, Assignment> assignments;
   // May include partitions of deleted topics, until the next sweep.
   PersistentMap<PartitionId, PartitionState> partitions;
-  // The names of the topics that it reads, which outlast those topics. Each value is true. Empty
-  // below metadata::kLosslessLevel.
+  // The names of the topics that it reads, which outlast those topics. Each value is true.
   PersistentMap<std::string, bool> topics;
   bool operator==(const GroupState&) const = default;
 

@@ -33,7 +33,6 @@ struct Thread {
 class Churn {
  public:
   explicit Churn(uint64_t seed) : random_(seed), threads_(6) {
-    image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel);
     Grow("clicks", 3);
     Grow("orders", kStatefulTasks);
     Grow("log", kStatefulTasks);

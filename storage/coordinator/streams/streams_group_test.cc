@@ -37,7 +37,6 @@ Tasks TasksOf(const std::vector<int32_t>& active, const std::vector<int32_t>& st
 class StreamsGroupTest : public group::GroupsTest {
  protected:
   StreamsGroupTest() {
-    image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel);
     AddTopic("log", 4);
     Configure("streams.initial.rebalance.delay.ms", "0");
   }
@@ -128,11 +127,6 @@ TEST_F(StreamsGroupTest, ATopologyThatCannotRunIsRefusedAndLeavesNoGroup) {
   EXPECT_TRUE(ReadTopology(listed));
   listed.subtopologies[0].copartition_groups.push_back({.source_topics = {1}});
   EXPECT_EQ(ReadTopology(listed).error().code, ErrorCode::kStreamsInvalidTopology);
-}
-
-TEST_F(StreamsGroupTest, NeedsTheFeatureLevel) {
-  image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel - 1);
-  EXPECT_EQ(Try(Joining("a")), "UNSUPPORTED_VERSION");
 }
 
 TEST_F(StreamsGroupTest, MembersThatJoinWithinTheDelayShareTheFirstAssignment) {

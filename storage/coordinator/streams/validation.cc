@@ -29,9 +29,7 @@ Answer<void> ValidateJoin(const Heartbeat& heartbeat) {
 
 }  // namespace
 
-Answer<void> Validate(const metadata::Image& image, const std::string& group,
-                      const Heartbeat& heartbeat) {
-  RETURN_IF_ERROR(metadata::RequireQueuesLevel(image, "streams groups"));
+Answer<void> Validate(const std::string& group, const Heartbeat& heartbeat) {
   const group::Claim& claim = heartbeat.claim;
   if (group.empty()) return RefuseRequest("the application.id must not be empty");
   if (claim.member.empty() || claim.member.size() > kMemberIdBytesMax) {

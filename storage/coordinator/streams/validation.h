@@ -5,12 +5,10 @@
 #include <string>
 
 #include "common/base/error_code.h"
-#include "common/metadata/image.h"
 #include "storage/coordinator/streams/commands.h"
 
 namespace weir::coordinator::streams {
 
-Answer<void> Validate(const metadata::Image& image, const std::string& group,
-                      const Heartbeat& heartbeat);
+Answer<void> Validate(const std::string& group, const Heartbeat& heartbeat);
 
 }  // namespace weir::coordinator::streams

@@ -41,10 +41,8 @@ inline Answer<std::string> GroupNamed(const metadata::Image& image, const std::s
     return Refuse(ErrorCode::kInvalidRequest, "name must look like queues/workers");
   }
   std::string group = name.substr(kQueuePrefix.size());
-  for (const Answer<void>& check : {CheckGroupId(group), storage::CheckHasMetadata(image),
-                                    metadata::RequireQueuesLevel(image, "queues")}) {
-    if (!check) return std::unexpected(check.error());
-  }
+  RETURN_IF_ERROR(CheckGroupId(group));
+  RETURN_IF_ERROR(storage::CheckHasMetadata(image));
   return group;
 }
 

@@ -185,8 +185,6 @@ host::Task<Answer<v1::ListQueuesResponse>> QueueAdmin::List(host::Caller caller,
                                                             v1::ListQueuesRequest request) {
   CO_RETURN_IF_ERROR(storage::CheckHasMetadata(core_.image()));
   v1::ListQueuesResponse page;
-  // There are none, and older nodes could not say so.
-  if (!metadata::RequireQueuesLevel(core_.image(), "queues")) co_return page;
   const Listed listed = co_await ListGroups(caller);
   page.set_unavailable_coordinator_count(static_cast<int32_t>(listed.unavailable.size()));
   if (listed.why_partial) api::AddCaveat(page, "queues", api::kPartial, *listed.why_partial);

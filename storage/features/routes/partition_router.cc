@@ -19,7 +19,7 @@ constexpr Duration kMetadataPoll = std::chrono::milliseconds(20);
 constexpr Duration kBucketPoll = std::chrono::milliseconds(100);
 constexpr uint32_t kGenerationsPerRestore = 1 << 16;
 
-// Below level 13 there is only a mark. It ends with the next change of the ISR, so a single replica
+// Old metadata has only a mark. It ends with the next change of the ISR, so a single replica
 // would keep it for ever.
 bool WasElectedUncleanlySince(const Assignment& assignment, LeaderEpoch epoch) {
   const auto* partition = assignment.shard.peers->image().partitions.Find(assignment.source);

@@ -25,7 +25,7 @@ struct RouteStatus {
   // They have other partition counts than the restored route's predecessor had.
   bool differs_from_predecessor = false;
   bool is_paused = false;
-  // Its patterns have the first version, and all nodes can read all JSON.
+  // Its patterns have the first version.
   bool may_accept_all_json = false;
   // As metadata::SchemaContextOf.
   std::string schema_context;

@@ -117,8 +117,7 @@ void ShardRoutes::Publish(const metadata::Image& before, const metadata::Image& 
       });
   if (routes_.empty()) return;
   const std::set<std::string> topics = ChangedTopics(before, after);
-  bool concerns_all =
-      HaveRightsChanged(before.security, after.security) || before.features != after.features;
+  bool concerns_all = HaveRightsChanged(before.security, after.security);
   decltype(after.configs)::Diff(before.configs, after.configs,
                                 [&](const metadata::ConfigKey& key, const auto... /*values*/) {
                                   concerns_all |= key.key == metadata::kSchemaContextKey;
@@ -153,7 +152,7 @@ void ShardRoutes::Refresh(Entry& entry) {
   for (const Target& target : status.targets) target_partitions += target.partition_count;
   status.differs_from_predecessor =
       !status.targets.empty() && target_partitions != route.inherited_target_partitions;
-  status.may_accept_all_json = route.pattern_version == 1 && metadata::HasLosslessLevel(image());
+  status.may_accept_all_json = route.pattern_version == 1;
   status.schema_context = metadata::SchemaContextOf(image(), route.source);
   status.skips.clear();
   for (const metadata::RouteSkip& skip : route.skips) status.skips[skip.source] = skip;

@@ -84,9 +84,6 @@ host::Task<Answer<Pieces>> DownloadRecord(storage::InternalClient client, host::
   download.set_offset(request.offset());
   download.set_key(request.key());
   if (request.decoded()) {
-    // A leader of an earlier version would return the bytes.
-    const auto level = metadata::RequireLevel(client.image(), metadata::kSchemasLevel, "schemas");
-    if (!level) co_return std::unexpected(level.error());
     *download.mutable_client() = DecodingClientOf(caller);
   }
   auto response = co_await client.Call(client.LeaderOf(selection->topic, request.partition()),

@@ -182,9 +182,7 @@ TEST_F(TelemetryClientsTest, SeriesBeyondTheLimitAreDroppedUntilOthersExpire) {
   EXPECT_EQ(ReadAt(seconds(120)).pushes[0]->report.values.size(), 9U);
 }
 
-TEST_F(TelemetryClientsTest, SubscriptionsNeedTheFeatureLevelAndAreFew) {
-  EXPECT_EQ(CodeOf(ValidateSubscription(image_, "all")), ErrorCode::kUnsupportedVersion);
-  image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel);
+TEST_F(TelemetryClientsTest, SubscriptionsAreFew) {
   for (int i = 1; i < 100; ++i) Set(std::to_string(i), "metrics", "*");
   EXPECT_TRUE(ValidateSubscription(image_, "99"));
   Set("100", "metrics", "*");

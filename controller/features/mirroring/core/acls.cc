@@ -176,8 +176,6 @@ Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
 }
 
 Answer<void> Adopt(MirrorDraft& draft, const MirrorRequest::Adoption& shared) {
-  RETURN_IF_ERROR(
-      metadata::RequireLevel(draft.image(), metadata::kMirrorEchoesLevel, "adopted ACLs"));
   metadata::Mirror mirror = draft.mirror();
   mirror::AddFingerprints(shared.acls(), kMirrorAclsMax, mirror.copied_acls);
   mirror::AddFingerprints(shared.members(), kMirrorMembersMax, mirror.copied_members);

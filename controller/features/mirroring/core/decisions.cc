@@ -161,8 +161,7 @@ Answer<TopicId> MirroredTopicIdIn(const std::string& bytes) {
 Decision Decide(const Image& tip, const ChangeMirror& command, Now now) {
   const MirrorRequest& request = command.request;
   MirrorDraft draft(tip, request.name(), now.wall);
-  Answer<void> added = metadata::RequireLevel(tip, metadata::kMirroringLevel, "mirrors");
-  if (added) added = AddMirrorChange(draft, request, command.seed);
+  const Answer<void> added = AddMirrorChange(draft, request, command.seed);
   if (!added) return {std::nullopt, std::unexpected(added.error())};
   if (request.has_sync_topics() || request.has_sync_acls() || request.has_sync_quotas())
     return std::move(draft).FinishSync();

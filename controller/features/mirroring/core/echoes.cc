@@ -12,7 +12,6 @@ namespace weir::decide {
 
 Answer<void> StoreEchoes(MirrorDraft& draft, std::vector<uint64_t> metadata::Mirror::* list,
                          const std::set<uint64_t>& echoes) {
-  if (!metadata::RequireLevel(draft.image(), metadata::kMirrorEchoesLevel, "")) return {};
   if (echoes.size() > mirror::kEchoesMax) {
     draft.Omit("", Concat("the source has more than ", mirror::kEchoesMax,
                           " entries from this cluster, and this mirror would copy some of them "

@@ -23,11 +23,7 @@ class MirrorsFixture : public testing::Test {
   using Phase = metadata::v1::MirroringRecord::Topic;
   using Finding = Request::Findings::Finding;
 
-  MirrorsFixture() {
-    cluster_.Write(
-        metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kMirroringLevel));
-    EXPECT_EQ(CreateMirror("old"), "OK");
-  }
+  MirrorsFixture() { EXPECT_EQ(CreateMirror("old"), "OK"); }
 
   const metadata::Image& image() const { return cluster_.image(); }
   const metadata::Mirror& mirror() const { return *image().mirrors.Find("old"); }

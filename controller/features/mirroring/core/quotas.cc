@@ -65,7 +65,6 @@ void AddQuotaChanges(MirrorDraft& draft, Draft& step, mirror::QuotaPlan plan) {
 }  // namespace
 
 Answer<void> SyncQuotas(MirrorDraft& draft, const MirrorRequest::Quotas& source) {
-  RETURN_IF_ERROR(metadata::RequireLevel(draft.image(), metadata::kRacksLevel, "copied quotas"));
   if (draft.mirror().is_paused || draft.has_ended()) return {};
   auto wanted = QuotasIn(source);
   if (!wanted) return std::unexpected(wanted.error());

@@ -8,18 +8,8 @@
 namespace weir::decide {
 namespace {
 
-int32_t LevelOf(const metadata::Mirror& mirror) {
-  if (!mirror.acl_echoes.empty() || !mirror.quota_echoes.empty())
-    return metadata::kMirrorEchoesLevel;
-  return mirror.copied_members.empty() && mirror.copied_quotas.empty() ? metadata::kMirroringLevel
-                                                                       : metadata::kRacksLevel;
-}
-
 Answer<void> RestoreMirror(Restoration& entry, metadata::Mirror mirror) {
   const metadata::Image& image = entry.image();
-  if (auto allowed = metadata::RequireLevel(image, LevelOf(mirror), "its mirrors"); !allowed) {
-    return RefuseRecord(allowed.error().message);
-  }
   if (image.mirrors.Contains(mirror.name)) return {};
   if (!metadata::ValidateTopicName(mirror.name) || mirror.copied_acls.size() > kMirrorAclsMax ||
       mirror.copied_members.size() > kMirrorMembersMax ||

@@ -197,7 +197,6 @@ Answer<Members> ValidMembers(const metadata::v1::SecurityRecord::Role& role) {
 Answer<void> FollowRoles(MirrorDraft& draft, const MirrorRequest::Acls& source,
                          const AclsByFingerprint& wanted) {
   if (source.roles().empty()) return {};
-  RETURN_IF_ERROR(metadata::RequireLevel(draft.image(), metadata::kRacksLevel, "copied roles"));
   const auto local_acls = LocalAclsOfRoles(draft, wanted);
   return EditRoles(draft, [&](RoleEditor& editor) {
     for (const auto& role : source.roles()) {

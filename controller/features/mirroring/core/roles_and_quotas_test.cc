@@ -27,10 +27,6 @@ security::QuotaEntity QuotaUser(const std::string& name) {
 
 class MirroredSecurity : public MirrorsFixture {
  protected:
-  MirroredSecurity() {
-    cluster_.Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kRacksLevel));
-  }
-
   // The source lets each of them read orders.
   void SyncRoles(const std::map<std::string, Members>& roles, const std::string& by = "old") {
     Request request = RequestFor(by);

@@ -30,15 +30,6 @@ class Mirrors : public MirrorsFixture {
   }
 };
 
-TEST_F(Mirrors, NeedTheirLevel) {
-  TieredMetadata earlier;
-  earlier.Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kSchemasLevel));
-  Request request;
-  request.set_name("old");
-  request.mutable_create();
-  EXPECT_THAT(earlier.Submit(ChangeMirror{request}).error().message, HasSubstr("need level 11"));
-}
-
 TEST_F(Mirrors, AreRefusedWithABadNameOrSourceOrBeyondTheirLimits) {
   EXPECT_THAT(CreateMirror("old"), StartsWith("DUPLICATE_RESOURCE"));
   EXPECT_THAT(CreateMirror("a b"), HasSubstr("cannot name a mirror"));

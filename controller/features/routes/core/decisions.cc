@@ -12,10 +12,10 @@
 #include "common/metadata/features.h"
 #include "common/metadata/group_settings.h"
 #include "common/metadata/internal_topics.h"
-#include "common/metadata/pattern_version.h"
 #include "common/metadata/route_records.h"
 #include "common/metadata/topic_name.h"
 #include "common/pattern/rule_set.h"
+#include "common/pattern/version.h"
 #include "common/security/identity.h"
 #include "controller/decide/draft.h"
 #include "controller/features/routes/core/cycles.h"
@@ -148,8 +148,7 @@ Answer<Route> FindRoute(const Image& tip, const std::string& name, LogIndex crea
 Answer<void> AddRouteChange(Draft& draft, const CreateRoute& command, Now now) {
   const Image& tip = draft.image();
   Route route = command.route;
-  RETURN_IF_ERROR(metadata::RequireQueuesLevel(tip, "routes"));
-  route.pattern_version = std::to_underlying(metadata::NewestPatternVersion(tip));
+  route.pattern_version = std::to_underlying(pattern::kNewestVersion);
   route.skips.clear();
   for (const auto check : {CheckName, CheckPatterns, CheckTopics, CheckClusterLimits,
                            CheckOwnerLimits, CheckAcyclic}) {
@@ -173,11 +172,6 @@ Answer<void> AddRouteChange(Draft& draft, const SetRoutePaused& command, Now) {
 Answer<void> AddRouteChange(Draft& draft, const SetRouteOwner& command, Now) {
   auto route = FindRoute(draft.image(), command.name, command.created_in);
   if (!route) return std::unexpected(route.error());
-  if (!metadata::HasDegradationLevel(draft.image())) {
-    return Refuse(ErrorCode::kUnsupportedVersion,
-                  "changing a route's owner needs level 9 of the feature \"metadata\"; run weir "
-                  "cluster upgrade first");
-  }
   if (std::exchange(route->owner, command.owner) == command.owner) return {};
   RETURN_IF_ERROR(CheckOwnerLimits(draft.image(), *route));
   draft.Add(metadata::ToRecord(*route));
@@ -195,11 +189,6 @@ Answer<void> AddRouteChange(Draft& draft, const SkipRouteRecords& command, Now) 
   const Image& tip = draft.image();
   auto route = FindRoute(tip, command.name, command.created_in);
   if (!route) return std::unexpected(route.error());
-  if (!metadata::HasLosslessLevel(tip)) {
-    return Refuse(ErrorCode::kUnsupportedVersion,
-                  "skipping records needs level 8 of the feature \"metadata\"; run weir cluster "
-                  "upgrade first");
-  }
   std::map<PartitionId, metadata::RouteSkip> by_source;
   for (const metadata::RouteSkip& skip : route->skips) by_source[skip.source] = skip;
   for (const metadata::RouteSkip& skip : command.skips) by_source[skip.source] = skip;

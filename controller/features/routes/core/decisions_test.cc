@@ -23,7 +23,6 @@ using ::testing::StartsWith;
 class RouteDecisions : public testing::Test {
  protected:
   RouteDecisions() {
-    Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kQueuesLevel));
     uint64_t id = 0;
     for (const char* name : {"a", "b", "c", "d", "__consumer_offsets"}) {
       Write(metadata::ToRecord(
@@ -71,31 +70,18 @@ TEST_F(RouteDecisions, StoreARouteWithTheTimeAndIndexOfItsCreation) {
   ASSERT_EQ(Create(route), "OK");
   route.created_in = image_.index;
   route.created_at = {1000};
+  route.pattern_version = 4;
   EXPECT_TRUE(*image_.routes.Find("one") == route);
   EXPECT_THAT(Create(route), StartsWith("DUPLICATE_RESOURCE: route one already exists"));
 }
 
-TEST_F(RouteDecisions, NeedTheQueuesLevel) {
-  image_.features.Set(metadata::kMetadataFeature, metadata::kQueuesLevel - 1);
-  EXPECT_THAT(Create(RouteOf("one", "a", {"b"})), StartsWith("UNSUPPORTED_VERSION"));
-}
-
-TEST_F(RouteDecisions, StoreNothingThatAnEarlierNodeWouldNotUnderstand) {
-  ASSERT_EQ(Create(RouteOf("old", "a", {"b"})), "OK");
-  EXPECT_EQ(metadata::ToRecord(*image_.routes.Find("old")).route().pattern_version(), 0);
-  EXPECT_THAT(Submit({SkipRouteRecords{"old", CreatedIn("old"), {}}}),
-              HasSubstr("run weir cluster upgrade"));
-  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kLosslessLevel));
-  ASSERT_EQ(Create(RouteOf("new", "a", {"b"})), "OK");
+TEST_F(RouteDecisions, KeepTheVersionOfAnOldRoutesPatterns) {
+  metadata::Route old = RouteOf("old", "a", {"b"});
+  old.created_in = metadata::NextIndex(image_);
+  old.pattern_version = 1;
+  Write(metadata::ToRecord(old));
   ASSERT_EQ(Submit({SetRoutePaused{"old", CreatedIn("old"), true}}), "OK");
   EXPECT_EQ(image_.routes.Find("old")->pattern_version, 1);
-  EXPECT_EQ(image_.routes.Find("new")->pattern_version, 2);
-
-  Write(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kSchemasLevel));
-  ASSERT_EQ(Create(RouteOf("newest", "a", {"b"})), "OK");
-  ASSERT_EQ(Submit({SetRoutePaused{"new", CreatedIn("new"), true}}), "OK");
-  EXPECT_EQ(image_.routes.Find("new")->pattern_version, 2);
-  EXPECT_EQ(image_.routes.Find("newest")->pattern_version, 3);
 }
 
 TEST_F(RouteDecisions, NameWhatIsWrong) {

@@ -9,15 +9,6 @@ namespace weir::decide {
 Answer<void> RestoreRoute(Restoration& entry, metadata::v1::Record record) {
   if (entry.record_count() > 1) return RefuseRecord("a route needs a request of its own");
   if (entry.image().routes.Contains(record.route().name())) return {};
-  for (const auto [version, level] : {std::pair(2, metadata::kLosslessLevel),
-                                      {3, metadata::kSchemasLevel},
-                                      {4, metadata::kSchemaContextsLevel}}) {
-    if (record.route().pattern_version() < version ||
-        metadata::RequireLevel(entry.image(), level, ""))
-      continue;
-    return RefuseRecord("its routes need level " + std::to_string(level) +
-                        "; run weir cluster upgrade first");
-  }
   // New records will take the offsets that the restore leaves out.
   record.mutable_route()->clear_skips();
   record.mutable_route()->set_created_in(metadata::NextIndex(entry.image()).value());

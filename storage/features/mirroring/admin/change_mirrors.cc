@@ -142,7 +142,6 @@ AdminCall<v1::CreateMirrorResponse> CreateMirror(MirrorDirectory mirrors,
   const auto definition = ValidDefinition({request.spec(), request.secrets()});
   if (!definition) co_return std::unexpected(definition.error());
   Answer<void> ready = co_await mirrors.CatchUp();
-  if (ready) ready = mirrors.CheckLevel();
   if (ready) {
     ready = CheckHttpAuthorities(mirrors.core().host, definition->spec.source().http_ca_pem());
   }

@@ -107,14 +107,6 @@ AdminCall<metadata::Mirror> MirrorDirectory::FindLatest(std::string name) const 
   co_return Find(name);
 }
 
-Answer<void> MirrorDirectory::CheckLevel() const {
-  const int32_t* level = image().features.Find(metadata::kMetadataFeature);
-  if (level != nullptr && *level >= metadata::kMirroringLevel) return {};
-  return Refuse(ErrorCode::kUnsupportedVersion,
-                "mirrors need level 11 of the feature \"metadata\"; upgrade all processes, then "
-                "run weir cluster upgrade");
-}
-
 host::Task<MirrorObservation> MirrorDirectory::Observe(metadata::Mirror mirror) const {
   MirrorObservation observed;
   std::vector<host::Task<bool>> calls;

@@ -47,7 +47,6 @@ class MirrorDirectory {
   AdminCall<void> CatchUp() const;
   Answer<metadata::Mirror> Find(const std::string& name) const;
   AdminCall<metadata::Mirror> FindLatest(std::string name) const;
-  Answer<void> CheckLevel() const;
   // Asks the leaders and the node that runs the rounds. It always waits.
   host::Task<MirrorObservation> Observe(metadata::Mirror mirror) const;
 

@@ -211,9 +211,7 @@ AdminCall<CheckMirrorResponse> CheckMirror(MirrorDirectory mirrors, host::Caller
                                            admin::v1::CheckMirrorRequest request) {
   const auto definition = ValidDefinition({request.spec(), request.secrets()});
   if (!definition) co_return std::unexpected(definition.error());
-  Answer<void> ready = co_await mirrors.CatchUp();
-  if (ready) ready = mirrors.CheckLevel();
-  if (!ready) co_return std::unexpected(ready.error());
+  CO_RETURN_IF_ERROR(co_await mirrors.CatchUp());
   co_return co_await mirrors.WithSource<CheckMirrorResponse>(
       *definition, "", kCheckTimeMax, std::bind_front(CheckSource, &mirrors, std::move(caller)));
 }

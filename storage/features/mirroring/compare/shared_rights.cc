@@ -47,8 +47,7 @@ SharedRights SharedRightsOf(const SourceAcls& source, const std::set<std::string
 }  // namespace
 
 host::Task<Answer<SharedRights>> ReadSharedRights(Link link, std::set<std::string> topics) {
-  if (link.spec.exclude_acls() || link.core->image().security.acls.empty() ||
-      !metadata::RequireLevel(link.core->image(), metadata::kMirrorEchoesLevel, ""))
+  if (link.spec.exclude_acls() || link.core->image().security.acls.empty())
     co_return SharedRights();
   Answer<SourceAcls> source = co_await ReadSourceAcls(link, topics);
   if (!source) co_return std::unexpected(source.error());

@@ -9,9 +9,6 @@
 namespace weir::mirror {
 
 host::Task<Answer<SourceQuotas>> ReadSourceQuotas(Link link) {
-  const auto allowed =
-      metadata::RequireLevel(link.core->image(), metadata::kRacksLevel, "copied quotas");
-  if (!allowed) co_return UnlistedQuotas(allowed.error().message);
   const auto connection = co_await link.client.Any();
   if (!connection) co_return std::unexpected(connection.error());
   if (!(*connection)->VersionOf(kafka::DescribeClientQuotasRequest::kMessage))

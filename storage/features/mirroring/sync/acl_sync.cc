@@ -113,15 +113,13 @@ host::Task<RoundResult> AclSync::Follow() {
 
 AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
   Wanted wanted{source.copied};
-  if (metadata::RequireLevel(scope_.image(), metadata::kMirrorEchoesLevel, ""))
-    wanted.echoes = source.echoes;
+  wanted.echoes = source.echoes;
   const UncopiedRoles uncopied = UncopiedRolesOf(source, scope_.image());
   for (const std::string& name : uncopied.denying_nobody) {
     source.refused.push_back("role " + security::Quoted(name) +
-                             " cannot be copied, so its DENY ACLs deny nobody here: upgrade both "
-                             "clusters, or create it here with weir role");
+                             " cannot be copied, so its DENY ACLs deny nobody here: upgrade the "
+                             "source, or create it here with weir role");
   }
-  if (!metadata::RequireLevel(scope_.image(), metadata::kRacksLevel, "")) return wanted;
   if (const auto* mirror = scope_.link().mirror(); mirror != nullptr && source.roles)
     DropOwnAclsOfRoles(*scope_.core(), *mirror, wanted.acls);
   const security::Authorizer& authorizer = scope_.core()->access->authorizer();

@@ -28,8 +28,6 @@ Answer<PartitionDriver*> ShardSharePartitions::FindOrStart(const ShareKey& key) 
   if (PartitionDriver* running = Find(key)) return running;
   const auto led = FindLed(key.partition);
   if (!led) return std::unexpected(led.error());
-  const auto allowed = metadata::RequireQueuesLevel(environment_.image(), "share groups");
-  if (!allowed) return std::unexpected(allowed.error());
   auto driver = std::make_unique<PartitionDriver>(environment_, key, (*led)->leading().value(),
                                                   [this, key] { drivers_.erase(key); });
   return drivers_.emplace(key, std::move(driver)).first->second.get();

@@ -64,7 +64,6 @@ Call<std::vector<Offset>> FindEnds(const storage::InternalClient& client,
 
 std::vector<LeaderEpoch> LeaderEpochsOf(const metadata::Image& image, const TopicId& topic) {
   std::vector<LeaderEpoch> epochs;
-  if (!metadata::HasElectionsLevel(image)) return epochs;
   image.ForEachPartition(topic, [&](const PartitionId&, const metadata::Partition& partition) {
     epochs.push_back(partition.leader_epoch);
   });

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/pattern_version.h"
 #include "common/pattern/rule_set.h"
+#include "common/pattern/version.h"
 #include "proto/admin/routes.pb.h"
 #include "storage/features/routes/admin/methods.h"
 #include "storage/features/routes/core/record_matcher.h"
@@ -74,8 +74,8 @@ void Truncate(v1::Record& record) {
   }
 }
 
-Answer<v1::TestRouteResponse> TryRules(const metadata::Route& route, pattern::JsonSupport json,
-                                       const Records& records, schema::FieldDecoder* decoder) {
+Answer<v1::TestRouteResponse> TryRules(const metadata::Route& route, const Records& records,
+                                       schema::FieldDecoder* decoder) {
   v1::TestRouteResponse response;
   response.set_invalid_target(route.invalid_target);
   std::vector<std::string> patterns;
@@ -93,7 +93,7 @@ Answer<v1::TestRouteResponse> TryRules(const metadata::Route& route, pattern::Js
     const records::Record view = ViewOf(record);
     schema::DecodedRecord decoded(view, result.too_large() ? nullptr : decoder);
     if (!result.too_large()) {
-      const auto verdict = matcher.Evaluate(view, decoded, json);
+      const auto verdict = matcher.Evaluate(view, decoded, pattern::JsonSupport::kAll);
       const pattern::Match& match = verdict.match;
       if (!verdict.hold_reason.empty()) result.set_hold_reason("it " + verdict.hold_reason);
       result.mutable_matched_rules()->Add(match.rules.begin(), match.rules.end());
@@ -109,12 +109,10 @@ Answer<v1::TestRouteResponse> TryRules(const metadata::Route& route, pattern::Js
 // The references outlive the task.
 Call<v1::TestRouteResponse> TryOnWorker(const RouteDirectory& routes, storage::TopicReader reader,
                                         const metadata::Route& route, const Records& records) {
-  const auto json = metadata::HasLosslessLevel(routes.image()) ? pattern::JsonSupport::kAll
-                                                               : pattern::JsonSupport::kCommon;
   const auto decoding = routes.schemas() == nullptr ? nullptr : routes.schemas()->Open(reader);
   co_return co_await storage::RunDecoding(
       decoding, &routes.work(),
-      [&](schema::FieldDecoder* decoder) { return TryRules(route, json, records, decoder); });
+      [&](schema::FieldDecoder* decoder) { return TryRules(route, records, decoder); });
 }
 
 Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::Caller caller,
@@ -131,8 +129,7 @@ Call<v1::SearchRecordsResponse> ReadRecent(const RouteDirectory& routes, host::C
 Call<v1::TestRouteResponse> TestRoute(RouteDirectory routes, host::Caller caller,
                                       v1::TestRouteRequest request) {
   CO_RETURN_IF_ERROR(CheckTest(request));
-  metadata::Route route{.pattern_version =
-                            std::to_underlying(metadata::NewestPatternVersion(routes.image()))};
+  metadata::Route route{.pattern_version = std::to_underlying(pattern::kNewestVersion)};
   for (const auto& rule : request.rules()) route.rules.push_back({rule.pattern(), rule.target()});
   if (!request.name().empty()) {
     std::ignore = co_await routes.CatchUp();

@@ -27,9 +27,6 @@ Outcome<void> CheckHasRegistry(const Registry& registry) {
                   "this node's schema registry is off: start the nodes with "
                   "--schema_registry_listen");
   }
-  const auto level =
-      metadata::RequireLevel(registry.core().image(), metadata::kSchemasLevel, "schemas");
-  if (!level) return Reject(Code::kNotPermitted, level.error().message);
   return {};
 }
 

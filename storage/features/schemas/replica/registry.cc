@@ -207,9 +207,7 @@ Outcome<void> Registry::CheckMayCreateLog() const {
     return Reject(Code::kNotPermitted,
                   "the schema registry is off: start the nodes with --schema_registry_listen");
   }
-  const auto level = metadata::RequireLevel(core_.image(), metadata::kSchemasLevel, "schemas");
-  if (level || core_.image().index == LogIndex(0)) return {};
-  return Reject(Code::kNotPermitted, level.error().message);
+  return {};
 }
 
 host::Task<Outcome<void>> Registry::EnsureLog() {

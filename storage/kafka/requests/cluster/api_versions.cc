@@ -56,7 +56,7 @@ void ApiVersionsApi::Serve(Broker& broker, std::shared_ptr<Call<ApiVersionsApi>>
                                              .max_version = static_cast<int16_t>(range.max_level)});
     }
   }
-  for (const auto& [name, level] : KafkaFeatureLevels(image)) {
+  for (const auto& [name, level] : KafkaFeatureLevels()) {
     response.supported_features.push_back({name, level, level});
     response.finalized_features.push_back({name, level, level});
   }

@@ -17,9 +17,8 @@ using Upgrades = std::vector<admin::v1::UpgradeFeatureRequest>;
 // In which direction a level is to go, in Kafka's numbers: the others go down.
 constexpr int8_t kUpgrade = 1;
 
-weir::Answer<Upgrades> UpgradesIn(const metadata::Image& image,
-                                  const UpdateFeaturesRequest& request) {
-  const auto fixed_levels = KafkaFeatureLevels(image);
+weir::Answer<Upgrades> UpgradesIn(const UpdateFeaturesRequest& request) {
+  const auto& fixed_levels = KafkaFeatureLevels();
   std::set<std::string_view> named;
   Upgrades upgrades;
   for (const auto& update : request.feature_updates) {
@@ -58,7 +57,7 @@ host::Task<weir::Answer<void>> Upgrade(Broker& broker, host::Caller caller, Upgr
 // All of them, or none.
 host::Task<weir::Answer<void>> Update(Broker& broker, host::Caller caller,
                                       const UpdateFeaturesRequest& request) {
-  auto upgrades = UpgradesIn(broker.catalog->image(), request);
+  auto upgrades = UpgradesIn(request);
   if (!upgrades) co_return std::unexpected(upgrades.error());
   auto possible = co_await Upgrade(broker, caller, *upgrades, true);
   if (!possible || request.validate_only) co_return possible;

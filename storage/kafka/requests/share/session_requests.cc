@@ -30,7 +30,6 @@ Answer<ShareSessions::Key> AdmitShareRequest(Broker& broker, const RequestAccess
                                              std::optional<std::string_view> group,
                                              std::optional<std::string_view> member,
                                              size_t partition_count) {
-  RETURN_IF_ERROR(metadata::RequireQueuesLevel(broker.catalog->image(), "share groups"));
   if (!group) return Refuse(ErrorCode::kInvalidRequest, "group_id is null: name the share group");
   RETURN_IF_ERROR(access.Group(AclOperation::kRead, *group));
   if (!member || member->empty() || member->size() > kShareMemberIdMax) {

@@ -24,7 +24,7 @@ namespace weir::kafka {
 
 ShareSessions& ShareSessionsOf(Broker& broker);
 
-// Checks the feature level, the ids, READ on the group, and the number of partitions in `topics`.
+// Checks the ids, READ on the group, and the number of partitions in `topics`.
 Answer<ShareSessions::Key> AdmitShareRequest(Broker& broker, const RequestAccess& access,
                                              const Peer& peer,
                                              std::optional<std::string_view> group,

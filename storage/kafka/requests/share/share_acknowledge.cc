@@ -52,7 +52,7 @@ void ServeAcknowledge(Broker& broker, const std::shared_ptr<Call<ShareAcknowledg
 
 }  // namespace
 
-// Before its first image a node does not know the cluster's feature level.
+// Before its first image a node does not know the cluster's topics.
 void ShareAcknowledgeApi::Serve(Broker& broker, std::shared_ptr<Call<ShareAcknowledgeApi>> call) {
   broker.catalog->Await(LogIndex(1), [&broker, call = std::move(call)](Answer<void> known) {
     if (!known) return call->HangUp(known.error());

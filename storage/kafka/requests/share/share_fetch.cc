@@ -371,7 +371,7 @@ void ServeShareFetch(Broker& broker, const std::shared_ptr<ShareFetchCall>& call
 
 }  // namespace
 
-// Before its first image a node does not know the cluster's feature level.
+// Before its first image a node does not know the cluster's topics.
 void ShareFetchApi::Serve(Broker& broker, std::shared_ptr<Call<ShareFetchApi>> call) {
   broker.catalog->Await(LogIndex(1), [&broker, call = std::move(call)](Answer<void> known) {
     if (!known) return call->HangUp(known.error());

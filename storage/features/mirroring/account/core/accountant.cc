@@ -199,9 +199,7 @@ void Accountant::AddRoles(const SourceAcls& acls) const {
     }
     return;
   }
-  const auto allowed = metadata::RequireLevel(image, metadata::kRacksLevel, "copied roles");
-  const std::string step =
-      allowed ? "see weir mirror describe " + mirror.name : allowed.error().message;
+  const std::string step = "see weir mirror describe " + mirror.name;
   for (const auto& [name, role] : *acls.roles) {
     const security::Role* stored = image.security.roles.Find(name);
     const security::Role here = stored != nullptr ? *stored : security::Role();

@@ -82,7 +82,7 @@ TEST_F(Survey, NamesTheRolesThatCannotBeCopied) {
                  {.resource_name = "a",
                   .principal = "Role:blocked",
                   .permission = security::Permission::kDeny}};
-  // The source tells no roles, or this cluster lacks the feature level for them.
+  // The source tells no roles.
   for (const bool tells_roles : {false, true}) {
     if (tells_roles) acls.roles.emplace();
     survey_.acls = acls;
@@ -103,7 +103,6 @@ TEST_F(Survey, NamesTheRolesWhoseRightsHereMayKeepTheirMembersOut) {
   const security::Role ann{.members = {"User:ann"}};
   acls.roles = {{"admins", ann}, {"blocked", ann}};
   survey_.acls = acls;
-  image_.features.Set(std::string(metadata::kMetadataFeature), metadata::kRacksLevel);
   EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
   for (const char* role : {"Role:admins", "Role:blocked"}) {
     image_.security.acls.Set({.resource_name = "own", .principal = role}, {});
@@ -124,7 +123,6 @@ TEST_F(Survey, DoesNotTakeMissingMembersForOtherMembers) {
   acls.copied = {{.resource_name = "a", .principal = "Role:readers"}};
   acls.roles = {{"readers", security::Role{.members = {"User:ann", "User:bob"}}}};
   survey_.acls = acls;
-  image_.features.Set(std::string(metadata::kMetadataFeature), metadata::kRacksLevel);
   image_.security.roles.Set("readers", security::Role{.members = {"User:ann"}});
   EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
 }
@@ -138,7 +136,6 @@ TEST_F(Survey, NamesTheDeniedUsersWhoAreSuperUsersHere) {
                  {.resource_name = "a", .principal = "Role:blocked", .permission = kDeny}};
   acls.roles = {{"blocked", security::Role{.members = {"User:ann"}}}};
   survey_.acls = acls;
-  image_.features.Set(std::string(metadata::kMetadataFeature), metadata::kRacksLevel);
   survey_.super_users = {"User:admin"};
   EXPECT_EQ(Report().findings_size(), 0) << Report().DebugString();
   survey_.super_users = {"User:admin", "User:ann", "User:bob"};

@@ -225,7 +225,7 @@ SourceAcls WithNamedRoles(SourceAcls source, const std::vector<uint64_t>& copied
 
 UncopiedRoles UncopiedRolesOf(const SourceAcls& source, const metadata::Image& image) {
   UncopiedRoles roles;
-  if (source.roles && metadata::RequireLevel(image, metadata::kRacksLevel, "")) return roles;
+  if (source.roles) return roles;
   for (const security::Acl& acl : source.copied) {
     const std::optional<std::string> role = RoleOf(acl);
     if (!role) continue;
