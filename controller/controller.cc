@@ -66,8 +66,8 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
     stop_calls_.SetActive(term > Term(0));
   };
   machine_ = std::make_unique<service::MetadataDriver>(
-      decide::MetadataMachine(config_.id), late_log_, observers_,
-      [strand = &host_.strand](Task0 task) { strand->Post(std::move(task)); });
+      decide::MetadataMachine(config_.id, service::MigrationsOf(service::AllFeatures())), late_log_,
+      observers_, [strand = &host_.strand](Task0 task) { strand->Post(std::move(task)); });
   sessions_->Serve(machine_.get());
   upkeep_->Serve(machine_.get(), sessions_.get());
   stepper_->Serve(machine_.get());
@@ -184,7 +184,10 @@ void Controller::Begin(quorum::Birth::Found found) {
 
 // As a leader it would write metadata without what its level does not know.
 void Controller::CheckLevels(const metadata::Image& image) {
-  const auto fits = decide::CheckLevels(image, config_.features, "this controller");
+  // It reads all earlier levels, which the active controller raises.
+  std::vector<metadata::FeatureRange> readable = config_.features;
+  for (metadata::FeatureRange& range : readable) range.min_level = 1;
+  const auto fits = decide::CheckLevels(image, readable, "this controller");
   if (!fits) Fail({Error::Kind::kInvalid, fits.error().message});
 }
 

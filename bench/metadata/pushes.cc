@@ -16,6 +16,7 @@
 #include "common/edge/methods.h"
 #include "common/host/posix/process.h"
 #include "common/metadata/apply.h"
+#include "common/metadata/features.h"
 #include "controller/service/sessions.h"
 
 namespace weir::bench {

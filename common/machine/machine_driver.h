@@ -35,6 +35,8 @@ concept Machine = requires(const M& m, typename M::State state, const typename M
   { m.Restore(bytes, position) } -> std::same_as<typename M::State>;
   // May also have Open(epoch) -> Entry, the first entry of an epoch, after which what was decided
   // before no longer surprises: where its log says that it leads before it has told all of that.
+  // With Open, may also have Migrate(state) -> std::optional<Entry>: what must be committed next
+  // before commands are decided on a state that an old version has stored.
   // May also have TakeSnapshot(state) -> std::unique_ptr<SnapshotSource>, where its log forgets.
   // What a caller is told that asked a process that does not lead, for example NOT_CONTROLLER.
   { M::kNotLeading } -> std::convertible_to<ErrorCode>;
@@ -225,6 +227,13 @@ class MachineDriver final : public LogEvents {
     TryOpen();
     if (!opening_ || position_.index < *opening_) return;
     CHECK_EQ(position_.index, *opening_);
+    if constexpr (requires { machine_.Migrate(committed_); }) {
+      if (const std::optional<Entry> entry = machine_.Migrate(committed_)) {
+        // If the log takes nothing now, the epoch is opened once more.
+        opening_ = log_.Append(epoch_, machine_.Encode(*entry));
+        return;
+      }
+    }
     Activate();
   }
 
@@ -261,7 +270,7 @@ class MachineDriver final : public LogEvents {
   // Invariant: leading, and the epoch's opening entry is applied.
   bool active_ = false;
   int64_t epoch_ = -1;
-  // Where the epoch's first entry is, once it was appended.
+  // Where the epoch's first entry is, or the migration after it, once it was appended.
   std::optional<int64_t> opening_;
   // Invariant: ascending, above position_.
   std::deque<Written> written_;

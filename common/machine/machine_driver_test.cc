@@ -226,6 +226,25 @@ TEST_F(MachineDriverTest, DecidesNothingBeforeItsEpochIsOpened) {
   EXPECT_EQ(Answers(), Lines{"r1: 5 @2"});
 }
 
+TEST_F(MachineDriverTest, DecidesNothingBeforeAnOldStateIsMigrated) {
+  PutForeign(1, {1, "old", 2});
+  log_.Lead(2);
+  log_.Commit(2);
+  Set(2, "a", 0, 5);
+  EXPECT_EQ(Answers(), Lines{"r2: NOT_CONTROLLER @2"});
+  // The log refuses the second entry of the migration, so the epoch is opened again.
+  log_.room = 0;
+  log_.Commit();
+  EXPECT_FALSE(driver_.is_active());
+  log_.room = 10;
+  Set(2, "a", 0, 5);
+  log_.Commit();
+  log_.Commit();
+  EXPECT_EQ(observer_.Take(),
+            (Lines{"published 1/1: 1 old 2", "published 2/2: 0 - 2", "published 3/2: 1002 old 1",
+                   "published 4/2: 0 - 2", "published 5/2: 1001 old 0", "active 2"}));
+}
+
 TEST_F(MachineDriverTest, DecidesOnEntriesOfEarlierEpochsThatCommitLate) {
   PutForeign(1, ToyMachine().Open(1));
   PutForeign(1, {1, "a", 5});

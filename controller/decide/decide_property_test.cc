@@ -8,7 +8,6 @@
 #include <set>
 
 #include "common/metadata/apply.h"
-#include "common/metadata/features.h"
 #include "common/metadata/mirror.h"
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"

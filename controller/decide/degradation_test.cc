@@ -8,8 +8,6 @@
 #include <map>
 #include <string>
 
-#include "common/metadata/features.h"
-
 namespace weir::decide {
 namespace {
 

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "common/metadata/features.h"
 #include "common/metadata/topic_config.h"
 
 namespace weir::decide {

@@ -20,10 +20,14 @@ bool Includes(const FeatureRange* range, int32_t level) {
 Answer<void> CheckLevels(const metadata::Image& tip, const std::vector<FeatureRange>& supported,
                          const std::string& who) {
   for (const auto& [name, level] : tip.features) {
-    if (Includes(RangeNamed(supported, name), level)) continue;
-    return Refuse(ErrorCode::kUnsupportedVersion,
-                  "the cluster is at level " + std::to_string(level) + " of feature '" + name +
-                      "', which " + who + " does not support: start a newer version");
+    const FeatureRange* range = RangeNamed(supported, name);
+    if (Includes(range, level)) continue;
+    const bool is_too_new = range != nullptr && range->min_level > level;
+    return Refuse(
+        ErrorCode::kUnsupportedVersion,
+        "the cluster is at level " + std::to_string(level) + " of feature '" + name + "', which " +
+            who + " does not support: " +
+            (is_too_new ? "run weir cluster upgrade first" : "stop it, and start a newer version"));
   }
   return {};
 }

@@ -5,6 +5,7 @@
 
 #include "common/machine/machine_driver.h"
 #include "controller/decide/commands.h"
+#include "controller/decide/migration.h"
 
 namespace weir::decide {
 
@@ -17,11 +18,15 @@ class MetadataMachine {
 
   static constexpr ErrorCode kNotLeading = ErrorCode::kNotController;
 
-  explicit MetadataMachine(ControllerId self) : self_(self) {}
+  explicit MetadataMachine(ControllerId self, std::vector<FeatureMigration> migrations = {})
+      : self_(self), migrations_(std::move(migrations)) {}
 
   Decision Decide(const State& tip, const Command& command, machine::Now now) const;
   State Apply(State state, const Entry& entry, machine::Position position) const;
   Entry Open(int64_t epoch) const;
+  std::optional<Entry> Migrate(const State& state) const {
+    return NextMigrationEntry(state, migrations_);
+  }
   Bytes Encode(const Entry& entry) const;
   Entry Decode(const Bytes& bytes) const;
   State Restore(const Bytes& snapshot, machine::Position position) const;
@@ -29,6 +34,7 @@ class MetadataMachine {
 
  private:
   ControllerId self_;
+  std::vector<FeatureMigration> migrations_;
 };
 
 }  // namespace weir::decide

@@ -72,6 +72,10 @@ Answer<void> CheckDuty(const metadata::Image& tip, const metadata::Node& known) 
 }  // namespace
 
 Decision Decide(const metadata::Image& tip, const RegisterNode& command, Now) {
+  // A migration may have raised the level since this same process last registered.
+  if (auto fits = CheckLevels(tip, command.features, "this node"); !fits) {
+    return {std::nullopt, std::unexpected(fits.error())};
+  }
   const metadata::Node* known = tip.nodes.Find(command.node);
   if (known && known->incarnation == command.incarnation) {
     return {std::nullopt, NodeRegistered{known->epoch}};
@@ -82,9 +86,6 @@ Decision Decide(const metadata::Image& tip, const RegisterNode& command, Now) {
                               " is alive in another process; give this one another --id");
   }
   if (auto fits = CheckBounds(tip, command); !fits) {
-    return {std::nullopt, std::unexpected(fits.error())};
-  }
-  if (auto fits = CheckLevels(tip, command.features, "this node"); !fits) {
     return {std::nullopt, std::unexpected(fits.error())};
   }
   if (auto fits = known ? CheckDuty(tip, *known) : Answer<void>(); !fits) {

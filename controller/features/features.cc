@@ -23,7 +23,10 @@ Features AllFeatures() {
       {.find_problems = FindStalledQueues},
       {RemoteLogMethods, FindTieringProblems, {&Record::has_remote_log, decide::RestoreRemoteLog}},
       {.find_problems = FindSchemaRegistryProblems},
-      {MirrorChangeMethods, FindMirrorProblems, {&Record::has_mirroring, decide::RestoreMirroring}},
+      {MirrorChangeMethods,
+       FindMirrorProblems,
+       {&Record::has_mirroring, decide::RestoreMirroring},
+       decide::MigrateMirrors},
       {.methods = BackupMethods},
   };
   return kFeatures;

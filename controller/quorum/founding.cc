@@ -8,14 +8,14 @@
 #include <set>
 #include <utility>
 
+#include "common/base/return_if_error.h"
 #include "proto/metadata/records.pb.h"
 
 namespace weir::quorum {
 namespace {
 
+using metadata::kMetadataFeature;
 using weir::raft::v1::DescribeResponse;
-
-constexpr char kMetadataFeature[] = "metadata";
 
 // What holds in a new cluster until somebody says otherwise. An older one keeps what its topics
 // were made with: this is written down where it is founded, and is no default.
@@ -71,12 +71,15 @@ Result<std::vector<Voter>> VotersOf(const std::vector<DescribeResponse>& answers
 }
 
 // A new cluster begins with all that its controllers know: there is nobody yet who knows less.
-int32_t CommonLevel(const std::vector<DescribeResponse>& answers) {
+Result<int32_t> CommonLevel(const std::vector<DescribeResponse>& answers) {
   int32_t common = std::numeric_limits<int32_t>::max();
   for (const DescribeResponse& answer : answers) {
-    int32_t level = kFirstLevel;
+    int32_t level = 0;
     for (const auto& feature : answer.features()) {
       if (feature.name() == kMetadataFeature) level = std::max(level, feature.max_level());
+    }
+    if (level < metadata::kOldestLevel) {
+      return Invalid(NameOf(answer) + " runs a version that is too old: start a newer version");
     }
     common = std::min(common, level);
   }
@@ -189,8 +192,8 @@ Result<InitPlan> PlanInit(const std::vector<DescribeResponse>& answers, ClusterI
     if (!answer.founding_snapshot().empty()) snapshot = answer.founding_snapshot();
   }
   if (cluster) return Complete(answers, *voters, *cluster, snapshot);
-  InitPlan plan{.cluster = fresh,
-                .snapshot = MakeFoundingSnapshot(fresh, *voters, now, CommonLevel(answers))};
+  ASSIGN_OR_RETURN(const int32_t level, CommonLevel(answers));
+  InitPlan plan{.cluster = fresh, .snapshot = MakeFoundingSnapshot(fresh, *voters, now, level)};
   for (size_t i = 0; i < answers.size(); ++i) plan.found.push_back(i);
   return plan;
 }

@@ -8,6 +8,7 @@
 #include "common/base/error.h"
 #include "common/base/ids.h"
 #include "common/base/time.h"
+#include "common/metadata/features.h"
 #include "controller/quorum/voters_entry.h"
 #include "controller/raft/messages.h"
 #include "proto/raft/raft.pb.h"
@@ -23,12 +24,10 @@ struct Founding {
   std::vector<Voter> voters;
 };
 
-inline constexpr int32_t kFirstLevel = 1;
-
 // The serialized weir.metadata.v1.Snapshot that founds a cluster; `first_level`: of
 // its feature "metadata".
 std::string MakeFoundingSnapshot(ClusterId cluster, const std::vector<Voter>& voters, WallTime now,
-                                 int32_t first_level = kFirstLevel);
+                                 int32_t first_level = metadata::kOldestLevel);
 
 // Reads the cluster and its voters, learners too, out of any serialized weir.metadata.v1.Snapshot.
 Result<Founding> ParseFounding(std::string_view snapshot);

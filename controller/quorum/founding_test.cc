@@ -18,6 +18,8 @@ DescribeResponse Empty(int id, uint64_t directory = 0) {
   uint64_t low = directory != 0 ? directory : static_cast<uint64_t>(id) + 100;
   answer.set_directory_id(DirectoryId(Uuid::FromRandom(4, low)).ToBytes());
   answer.set_endpoint("host" + std::to_string(id) + ":9");
+  answer.add_features()->set_name("metadata");
+  answer.mutable_features(0)->set_max_level(metadata::kOldestLevel);
   return answer;
 }
 
@@ -48,8 +50,6 @@ TEST(PlanInit, FoundsAClusterOfEmptyControllers) {
 TEST(PlanInit, BeginsAtTheHighestLevelThatAllControllersKnow) {
   auto knowing = [](int id, int32_t level) {
     DescribeResponse answer = Empty(id);
-    answer.add_features()->set_name("metadata");
-    answer.mutable_features(0)->set_min_level(1);
     answer.mutable_features(0)->set_max_level(level);
     return answer;
   };
@@ -58,8 +58,8 @@ TEST(PlanInit, BeginsAtTheHighestLevelThatAllControllersKnow) {
     EXPECT_TRUE(snapshot.ParseFromString(PlanInit(answers, kFresh, WallTime{1})->snapshot));
     return snapshot.records(1).feature_level().level();
   };
-  EXPECT_EQ(level_of({knowing(1, 3), knowing(2, 2), knowing(3, 3)}), 2);
-  EXPECT_EQ(level_of({knowing(1, 3), Empty(2)}), 1) << "an older version does not say";
+  EXPECT_EQ(level_of({knowing(1, 18), knowing(2, 17), knowing(3, 18)}), 17);
+  EXPECT_FALSE(PlanInit({knowing(1, 17), knowing(2, 15)}, kFresh, WallTime{1}));
 }
 
 TEST(PlanInit, LetsNoRecordBeAcknowledgedByOneReplicaOfSeveral) {

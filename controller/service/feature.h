@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "controller/decide/migration.h"
 #include "controller/decide/restoration.h"
 #include "controller/service/admin_calls.h"
 #include "controller/service/findings.h"
@@ -19,6 +20,7 @@ struct Feature {
   host::Methods (*methods)(const ControllerCore& core) = nullptr;
   FindProblems find_problems = nullptr;
   decide::RecordRestorer restorer = {};
+  decide::FeatureMigration migrate = nullptr;
 };
 
 using Features = std::span<const Feature>;
@@ -44,6 +46,14 @@ inline std::vector<decide::RecordRestorer> RestorersOf(Features features) {
     if (each.restorer.restore != nullptr) restorers.push_back(each.restorer);
   }
   return restorers;
+}
+
+inline std::vector<decide::FeatureMigration> MigrationsOf(Features features) {
+  std::vector<decide::FeatureMigration> migrations;
+  for (const Feature& each : features) {
+    if (each.migrate != nullptr) migrations.push_back(each.migrate);
+  }
+  return migrations;
 }
 
 }  // namespace weir::service

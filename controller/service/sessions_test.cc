@@ -10,6 +10,8 @@
 #include "common/edge/methods.h"
 #include "common/machine/testing/fake_machine_log.h"
 #include "common/metadata/apply.h"
+#include "common/metadata/features.h"
+#include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
 #include "tests/sim/world.h"
 
@@ -91,6 +93,8 @@ class NodeSessions : public testing::Test {
     end.controller = sessions_.Method()({}, end.wire);
     node::v1::FromNode message;
     message.mutable_register_()->set_node_id(node);
+    *message.mutable_register_()->add_features() =
+        metadata::ToProto(metadata::SupportedFeatures().front());
     message.mutable_register_()->set_incarnation(std::string(16, 'i'));
     message.mutable_register_()->add_directories(std::string(15, 'd') + static_cast<char>(node));
     end.Send(message);

@@ -7,7 +7,6 @@
 
 #include "common/edge/methods.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/placement.h"
 #include "proto/admin/admin.pb.h"

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <map>
+#include <regex>
 
 #include "client/driver/record_bytes.h"
 #include "common/records/batch_builder.h"
@@ -18,7 +19,14 @@ namespace weir::compat {
 namespace {
 
 // The step that CHANGELOG.md asks of a script, because a setting that destroys needs consent.
-std::string Upgraded(const std::string& step) {
+std::string Upgraded(std::string step) {
+  // The session raises the level to its own highest, which the migration has left behind.
+  static const std::regex old_level(
+      R"((feature upgrade metadata |features/metadata", "level": )(1[0-5]|\d)\b)");
+  if (std::smatch found; std::regex_search(step, found, old_level)) {
+    step.replace(static_cast<size_t>(found.position(2)), static_cast<size_t>(found.length(2)),
+                 "16");
+  }
   return step.starts_with("$ weir config set ") && !step.contains(" --yes") ? step + " --yes"
                                                                             : step;
 }

@@ -82,6 +82,13 @@ class ToyMachine {
 
   Entry Open(int64_t epoch) const { return {0, "-", epoch}; }
 
+  // An old version has left a register "old" above 0. Each entry lowers it by one.
+  std::optional<Entry> Migrate(const State& state) const {
+    const auto old = state.registers.find("old");
+    if (old == state.registers.end() || old->second == 0) return std::nullopt;
+    return Entry{static_cast<uint64_t>(1000 + old->second), "old", old->second - 1};
+  }
+
   Bytes Encode(const Entry& entry) const {
     std::ostringstream out;
     out << entry.request << " " << entry.name << " " << entry.value;

@@ -117,17 +117,8 @@ class BeforeOperations : public testing::Test {
   Image image_;
 };
 
-TEST_F(BeforeOperations, NoneIsWrittenAndARebalanceIsToldTheNextStep) {
-  EXPECT_EQ(Move(0, {3, 4}), "0");
-  EXPECT_EQ(Do(DrainNode{NodeId(1)}), "0");
-  EXPECT_TRUE(Do(Rebalance(1, {3, 2})).ends_with("'weir feature upgrade metadata 4'"));
-  Step();
-  EXPECT_TRUE(image_.operations.empty());
-  EXPECT_TRUE(image_.moves.empty());
-}
-
-TEST_F(BeforeOperations, ADrainThatOutlastsTheUpgradeGetsOne) {
-  Do(DrainNode{NodeId(1)});
+TEST_F(BeforeOperations, ADrainThatAnOldVersionHasBegunGetsOne) {
+  Write(*Decide(image_, DrainNode{NodeId(1)}, {}).entry);
   EXPECT_EQ(Upgrade(), "1");
   EXPECT_EQ(Upgrade(), "0");
   Step();

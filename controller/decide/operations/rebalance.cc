@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/decide/operations/ledger.h"
 

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/security_records.h"
 #include "common/security/admin/acl_search.h"
 #include "common/security/admin/names.h"

@@ -5,7 +5,6 @@
 #include <utility>
 #include <variant>
 
-#include "common/metadata/features.h"
 #include "controller/decide/security/changes.h"
 #include "controller/decide/security/decisions.h"
 #include "controller/decide/security/removed_copies.h"

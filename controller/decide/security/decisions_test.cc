@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "common/metadata/apply.h"
-#include "common/metadata/features.h"
 #include "common/metadata/record_text.h"
 #include "common/metadata/records.h"
 #include "common/metadata/security_records.h"

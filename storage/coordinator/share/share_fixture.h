@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/features.h"
 #include "storage/coordinator/group/groups_fixture.h"
 
 namespace weir::coordinator::share {

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/features.h"
 #include "storage/coordinator/group/groups_fixture.h"
 #include "storage/coordinator/streams/churn_fixture.h"
 #include "storage/coordinator/streams/messages.h"

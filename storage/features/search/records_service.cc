@@ -10,7 +10,6 @@
 #include "common/consent/plan.h"
 #include "common/edge/serve.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_config.h"
 #include "common/records/batch_builder.h"

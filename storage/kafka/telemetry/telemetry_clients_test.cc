@@ -8,7 +8,6 @@
 #include <set>
 #include <string>
 
-#include "common/metadata/features.h"
 #include "proto/otlp/metrics.pb.h"
 
 namespace weir::kafka {

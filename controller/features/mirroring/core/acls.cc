@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/security_records.h"
 #include "common/mirroring/acls.h"

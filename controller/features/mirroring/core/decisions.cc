@@ -6,7 +6,6 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/topic_name.h"
 #include "common/mirroring/settings.h"

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 #include "controller/decide/decisions.h"
+#include "controller/decide/draft.h"
 #include "controller/decide/restoration.h"
 #include "controller/features/mirroring/core/commands.h"
 
@@ -24,5 +26,8 @@ inline constexpr size_t kOmissionsMax = 1'000;
 Decision Decide(const metadata::Image& tip, const ChangeMirror& command, Now now);
 
 Answer<void> RestoreMirroring(Restoration& entry, metadata::v1::Record record);
+
+// A FeatureMigration: a mirror that could not copy quotas does not begin to.
+bool MigrateMirrors(Draft& draft, int32_t level);
 
 }  // namespace weir::decide

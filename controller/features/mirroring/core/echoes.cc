@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "common/base/concat.h"
-#include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/mirroring/fingerprints.h"
 #include "controller/features/mirroring/core/changes.h"

@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 #include "common/base/concat.h"
-#include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/security_records.h"
 #include "common/mirroring/quota_plan.h"

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/topic_name.h"
 #include "common/mirroring/fingerprints.h"

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 #include "common/base/concat.h"
-#include "common/metadata/features.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/security_records.h"
 #include "common/mirroring/acls.h"

@@ -9,7 +9,6 @@
 
 #include "common/base/excerpt.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/group_settings.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/route_records.h"

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/features.h"
 #include "common/metadata/records.h"
 #include "controller/decide/metadata_machine.h"
 

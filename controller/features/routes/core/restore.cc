@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "common/metadata/features.h"
 #include "common/metadata/route_records.h"
 #include "controller/features/routes/core/decisions.h"
 

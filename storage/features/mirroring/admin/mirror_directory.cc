@@ -6,7 +6,6 @@
 
 #include "common/codec/crc32c.h"
 #include "common/host/sleep.h"
-#include "common/metadata/features.h"
 #include "common/metadata/topic_name.h"
 #include "common/mirroring/sync_node.h"
 #include "common/security/admin/redaction.h"

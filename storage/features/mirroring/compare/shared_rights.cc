@@ -6,7 +6,6 @@
 
 #include "common/host/work.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/mirroring/fingerprints.h"
 #include "common/security/authorizer.h"
 #include "storage/features/mirroring/source/acls.h"

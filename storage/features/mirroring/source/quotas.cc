@@ -3,7 +3,6 @@
 
 #include "common/host/work.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "storage/features/mirroring/source/core/echoes.h"
 
 namespace weir::mirror {

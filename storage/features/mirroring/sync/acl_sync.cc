@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/security_records.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"

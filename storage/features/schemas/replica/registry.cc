@@ -8,7 +8,6 @@
 #include "common/host/homebound.h"
 #include "common/host/sleep.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/mirror.h"
 #include "common/mirroring/settings.h"
 #include "proto/admin/mirrors.pb.h"

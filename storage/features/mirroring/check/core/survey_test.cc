@@ -5,8 +5,6 @@
 
 #include <string>
 
-#include "common/metadata/features.h"
-
 namespace weir::mirror {
 namespace {
 
@@ -83,12 +81,9 @@ TEST_F(Survey, NamesTheRolesThatCannotBeCopied) {
                   .principal = "Role:blocked",
                   .permission = security::Permission::kDeny}};
   // The source tells no roles.
-  for (const bool tells_roles : {false, true}) {
-    if (tells_roles) acls.roles.emplace();
-    survey_.acls = acls;
-    ExpectFinding("acls", "members of these roles cannot be copied: readers");
-    ExpectFinding("!acls", "deny nobody here: blocked");
-  }
+  survey_.acls = acls;
+  ExpectFinding("acls", "members of these roles cannot be copied: readers");
+  ExpectFinding("!acls", "deny nobody here: blocked");
   image_.security.roles.Set("blocked", {});
   ExpectFinding("acls", "cannot be copied: blocked, readers");
 }

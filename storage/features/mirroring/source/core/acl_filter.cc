@@ -7,7 +7,6 @@
 
 #include "common/base/concat.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
 #include "common/security/admin/names.h"
