@@ -334,7 +334,7 @@ void AddFeatureCommands(CLI::App& app, Invocation& invocation) {
   upgrade->footer(
       "This cannot be undone.\n"
       "Examples:\n"
-      "  weir feature upgrade metadata 4 --dry-run");
+      "  weir feature upgrade metadata 17 --dry-run");
   AddFormat(upgrade, invocation);
   OnCluster(upgrade, invocation, [options](Cluster& cluster, Common common) {
     return Upgrade(cluster, common, *options);

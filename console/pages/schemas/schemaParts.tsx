@@ -104,7 +104,7 @@ export function SoftDeleted(): JSX.Element {
   return <Badge tone="warning">Soft-deleted</Badge>;
 }
 
-// A read has this error only if the registry is off, or the cluster's feature level is too low.
+// A read has this error only if the registry is off.
 export function isRegistryOff({ error }: Query<unknown>): boolean {
   return error?.reason === "OPERATION_NOT_ATTEMPTED";
 }
