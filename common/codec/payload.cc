@@ -18,14 +18,6 @@ constexpr uint32_t kBytes = 2;
 constexpr uint32_t kFixed32 = 5;
 constexpr int kMaxVarintBytes = 10;
 
-void PutVarint(uint64_t value, std::string* out) {
-  while (value >= 0x80) {
-    out->push_back(static_cast<char>(value | 0x80));
-    value >>= 7;
-  }
-  out->push_back(static_cast<char>(value));
-}
-
 // Moves past a field's value. Groups are not taken: proto3 has none.
 bool SkipValue(uint32_t wire, std::string_view* in) {
   uint64_t length = 0;
@@ -65,8 +57,8 @@ Pieces WithPayload(const google::protobuf::MessageLite& header, int field, Piece
   head.reserve(size + 2 * kMaxVarintBytes);
   header.AppendToString(&head);
   if (payload_size == 0) return {Bytes::FromString(std::move(head))};
-  PutVarint((static_cast<uint64_t>(field) << 3) | kBytes, &head);
-  PutVarint(payload_size, &head);
+  AppendUnsignedVarint((static_cast<uint64_t>(field) << 3) | kBytes, &head);
+  AppendUnsignedVarint(payload_size, &head);
   payload.insert(payload.begin(), Bytes::FromString(std::move(head)));
   return payload;
 }

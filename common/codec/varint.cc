@@ -2,6 +2,7 @@
 #include "common/codec/varint.h"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 
 namespace weir::codec {
@@ -33,14 +34,11 @@ std::optional<uint64_t> TakeUnsignedVarint(std::string_view* in, size_t bytes_ma
   return std::nullopt;
 }
 
-void AppendVarlong(int64_t value, std::string* out) {
-  uint64_t rest = ZigZag(value);
-  while (rest >= 0x80) {
-    out->push_back(static_cast<char>(rest | 0x80));
-    rest >>= 7;
-  }
-  out->push_back(static_cast<char>(rest));
+void AppendUnsignedVarint(uint64_t value, std::string* out) {
+  WriteUnsignedVarint(value, std::back_inserter(*out));
 }
+
+void AppendVarlong(int64_t value, std::string* out) { AppendUnsignedVarint(ZigZag(value), out); }
 
 // Sign extension before the zig-zag changes nothing: both widths have the same bytes.
 void AppendVarint(int32_t value, std::string* out) { AppendVarlong(value, out); }

@@ -16,6 +16,14 @@ inline constexpr size_t kVarlongBytesMax = 10;
 void AppendVarint(int32_t value, std::string* out);
 void AppendVarlong(int64_t value, std::string* out);
 size_t VarlongSize(int64_t value);
+// These two leave out the zig-zag, as Protobuf's tags and Kafka's compact lengths do.
+void AppendUnsignedVarint(uint64_t value, std::string* out);
+template <class Iterator>
+[[gnu::always_inline]] inline Iterator WriteUnsignedVarint(uint64_t value, Iterator out) {
+  for (; value >= 0x80; value >>= 7) *out++ = static_cast<char>(value | 0x80);
+  *out++ = static_cast<char>(value);
+  return out;
+}
 
 // Takes a number off the front of `in`. Nothing, and `in` as it was, where it is cut short, longer
 // than it may be, or too large for its width.

@@ -11,6 +11,7 @@
 #include <random>
 
 #include "common/base/strings.h"
+#include "common/codec/varint.h"
 #include "common/schema/protobuf/payload/wire.h"
 #include "common/schema/protobuf/schemas_fixture.h"
 
@@ -87,7 +88,7 @@ class PayloadGenerator {
   // Sometimes it is longer than it needs to be, with bits beyond its width.
   std::string Varint(uint64_t value) {
     std::string out;
-    AppendVarint(value, out);
+    codec::AppendUnsignedVarint(value, &out);
     if (!OneIn(40)) return out;
     out.back() = static_cast<char>(out.back() | 0x80);
     return out + std::string(Below(10), '\x80') + (OneIn(2) ? '\x70' : '\0');

@@ -3,6 +3,8 @@
 
 #include <glog/logging.h>
 
+#include "common/codec/varint.h"
+
 namespace weir::kafka {
 
 char* Output::Put(size_t size) {
@@ -19,11 +21,8 @@ void Output::PutRun(std::string_view run) {
 }
 
 void Output::PutVarint(uint32_t value) {
-  char bytes[5];
-  size_t size = 0;
-  for (; value >= 0x80; value >>= 7) bytes[size++] = static_cast<char>(value | 0x80);
-  bytes[size++] = static_cast<char>(value);
-  PutRun({bytes, size});
+  char bytes[codec::kVarintBytesMax];
+  PutRun({bytes, codec::WriteUnsignedVarint(value, bytes)});
 }
 
 void Output::PutShared(const Pieces& pieces) {

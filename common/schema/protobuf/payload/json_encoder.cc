@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/codec/varint.h"
 #include "common/pattern/json_reader.h"
 #include "common/schema/limits.h"
 #include "common/schema/protobuf/payload/field_mask.h"
@@ -100,7 +101,7 @@ std::string Expectation(const Field& field) {
 }
 
 void AppendNumericField(const Field& field, uint64_t bits, std::string& out) {
-  AppendVarint(TagOf(field.number, field.wire_type), out);
+  codec::AppendUnsignedVarint(TagOf(field.number, field.wire_type), &out);
   AppendNumber(field.wire_type, bits, out);
 }
 
@@ -367,9 +368,9 @@ bool JsonEncoder::ReadMapKey(const Field& key, std::string& out) {
 bool JsonEncoder::ReadElement(const Field& field, Token token, int depth, std::string& out) {
   if (field.message == nullptr) return ReadScalar(field, token, out);
   if (field.type == FieldType::kGroup) {
-    AppendVarint(TagOf(field.number, WireType::kStartGroup), out);
+    codec::AppendUnsignedVarint(TagOf(field.number, WireType::kStartGroup), &out);
     if (!ReadMessage(*field.message, token, depth + 1, out)) return false;
-    AppendVarint(TagOf(field.number, WireType::kEndGroup), out);
+    codec::AppendUnsignedVarint(TagOf(field.number, WireType::kEndGroup), &out);
     return true;
   }
   std::string nested;
@@ -394,7 +395,7 @@ bool JsonEncoder::ReadScalar(const Field& field, Token token, std::string& out) 
   }
   const std::optional<uint64_t> bits = ParseNumeric(field, token, text());
   if (!bits) return FailExpecting(Expectation(field), token);
-  if (!field.is_packed) AppendVarint(TagOf(field.number, field.wire_type), out);
+  if (!field.is_packed) codec::AppendUnsignedVarint(TagOf(field.number, field.wire_type), &out);
   AppendNumber(field.wire_type, *bits, out);
   return true;
 }

@@ -6,6 +6,8 @@
 #include <bit>
 #include <cstring>
 
+#include "common/codec/varint.h"
+
 namespace weir::schema::protobuf {
 namespace {
 
@@ -60,19 +62,14 @@ uint64_t TakeNumber(WireType type, std::string_view& valid) {
   return bits;
 }
 
-void AppendVarint(uint64_t value, std::string& out) {
-  for (; value >= 0x80; value >>= 7) out.push_back(static_cast<char>(value | 0x80));
-  out.push_back(static_cast<char>(value));
-}
-
 void AppendNumber(WireType type, uint64_t bits, std::string& out) {
-  if (type == WireType::kVarint) return AppendVarint(bits, out);
+  if (type == WireType::kVarint) return codec::AppendUnsignedVarint(bits, &out);
   out.append(reinterpret_cast<const char*>(&bits), FixedBytes(type));
 }
 
 void AppendLengthDelimited(uint32_t number, std::string_view bytes, std::string& out) {
-  AppendVarint(TagOf(number, WireType::kLength), out);
-  AppendVarint(bytes.size(), out);
+  codec::AppendUnsignedVarint(TagOf(number, WireType::kLength), &out);
+  codec::AppendUnsignedVarint(bytes.size(), &out);
   out.append(bytes);
 }
 

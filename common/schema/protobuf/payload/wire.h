@@ -61,7 +61,6 @@ struct WireField {
 WireField TakeField(std::string_view& valid);
 uint64_t TakeNumber(WireType type, std::string_view& valid);
 
-void AppendVarint(uint64_t value, std::string& out);
 void AppendNumber(WireType type, uint64_t bits, std::string& out);
 void AppendLengthDelimited(uint32_t number, std::string_view bytes, std::string& out);
 
