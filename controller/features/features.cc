@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controller/features/features.h"
 
+#include "controller/features/backup/core/decisions.h"
 #include "controller/features/backup/methods.h"
 #include "controller/features/mirroring/core/decisions.h"
 #include "controller/features/mirroring/findings.h"
@@ -27,7 +28,7 @@ Features AllFeatures() {
        FindMirrorProblems,
        {&Record::has_mirroring, decide::RestoreMirroring},
        decide::MigrateMirrors},
-      {.methods = BackupMethods},
+      {.methods = BackupMethods, .migrate = decide::MigrateBackups},
   };
   return kFeatures;
 }

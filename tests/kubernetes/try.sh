@@ -18,7 +18,7 @@ set -euo pipefail
 # shellcheck source=deploy/staging.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../../deploy/staging.sh"
 
-released=${WEIR_RELEASED:-237d4ad4}
+released=${WEIR_RELEASED:-1d440b50}
 
 [[ " $* " != *" --help "* ]] || { usage && exit; }
 tools=${WEIR_KUBE_TOOLS:-}

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "controller/decide/decisions.h"
+#include "controller/decide/draft.h"
 #include "controller/decide/restoration.h"
 
 namespace weir::decide {
@@ -37,5 +38,9 @@ struct RestoreMetadata {
 Decision Decide(const metadata::Image& tip, const RegisterBackup& command, Now now);
 // All of its records, or none.
 Decision Decide(const metadata::Image& tip, const RestoreMetadata& command, Now now);
+
+// A FeatureMigration: a bucket that kept only the newest backup does not begin to hold on to
+// deleted records, which someone may have to erase by a deadline.
+bool MigrateBackups(Draft& draft, int32_t level);
 
 }  // namespace weir::decide
