@@ -38,7 +38,9 @@ void AppendUnsignedVarint(uint64_t value, std::string* out) {
   WriteUnsignedVarint(value, std::back_inserter(*out));
 }
 
-void AppendVarlong(int64_t value, std::string* out) { AppendUnsignedVarint(ZigZag(value), out); }
+void AppendVarlong(int64_t value, std::string* out) {
+  WriteUnsignedVarint(ZigZag(value), std::back_inserter(*out));
+}
 
 // Sign extension before the zig-zag changes nothing: both widths have the same bytes.
 void AppendVarint(int32_t value, std::string* out) { AppendVarlong(value, out); }
