@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "cli/words/quantity.h"
+#include "common/base/strings.h"
 
 namespace weir::cli {
 namespace {
@@ -71,7 +72,7 @@ void PlotColumns(std::ostream& out, const std::vector<int64_t>& values, const st
       line += kParts[static_cast<size_t>(
           std::clamp<int64_t>(EighthsOf(value, most, kRows) - row * 8, 0, 8))];
     }
-    line.erase(line.find_last_not_of(' ') + 1);
+    line = TrimmedRight(line, " ");
     out << std::setw(kLabelWidth) << (row == kRows - 1 ? top : "") << " │"
         << terminal.Painted(Colour::kCyan, line) << '\n';
   }

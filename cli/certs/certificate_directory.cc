@@ -5,12 +5,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cstdint>
 #include <filesystem>
 
 #include "cli/output/whole_file.h"
 #include "cli/words/moment.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/input/bounded_read.h"
 
@@ -28,7 +28,7 @@ bool IsPresent(const std::string& path) {
 
 // A user's files must not replace those of the authority or of a process.
 bool IsFileNameForUser(std::string name) {
-  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  name = LowerCase(name);
   for (const std::string role : {"node-", "controller-"}) {
     if (!name.starts_with(role)) continue;
     const std::string id = name.substr(role.size());

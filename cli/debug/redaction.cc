@@ -7,6 +7,8 @@
 #include <sstream>
 #include <string_view>
 
+#include "common/base/strings.h"
+
 namespace weir::cli {
 namespace {
 
@@ -21,7 +23,7 @@ bool IsSecret(std::string name) {
       "jaas",       "authorization", "apikey",         "accesskey", "privatekey",
       "accountkey", "storagekey",    "accesssignature"};
   std::erase_if(name, [](unsigned char c) { return std::isalnum(c) == 0; });
-  for (char& c : name) c = static_cast<char>(std::tolower(c));
+  name = LowerCase(name);
   return std::ranges::any_of(kWords, [&](std::string_view word) { return name.contains(word); });
 }
 

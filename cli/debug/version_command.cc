@@ -37,8 +37,7 @@ int Show(const Common& common, const std::vector<Surveyed>& processes) {
   std::cout << DescribeBuild() << (processes.empty() ? "\n" : "\n\n");
   if (!processes.empty()) Print(common, listing);
   if (versions.size() > 1) {
-    std::cout << "\nThe cluster runs mixed versions: "
-              << Joined({versions.begin(), versions.end()}, ", ")
+    std::cout << "\nThe cluster runs mixed versions: " << Joined(versions, ", ")
               << ". Bring each process to the newest, then: weir cluster upgrade\n";
   }
   return kOk;

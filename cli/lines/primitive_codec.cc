@@ -18,8 +18,7 @@ constexpr std::array<size_t, 4> kUuidDashes = {8, 13, 18, 23};
 
 template <class Number, class Bits = Number>
 std::optional<std::string> EncodeNumber(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ') || text.ends_with('\n')) text.remove_suffix(1);
+  text = TrimmedRight(TrimmedLeft(text, " "), " \n");
   Number number{};
   const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
   if (error != std::errc() || end != text.end()) return std::nullopt;

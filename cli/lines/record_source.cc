@@ -7,6 +7,7 @@
 #include <cstring>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/records/limits.h"
 
 namespace weir::cli {
@@ -185,16 +186,11 @@ Result<std::optional<InputRecord>> RecordSource::NextStanza() {
 
 std::optional<std::string> FieldOf(std::string_view stanza, std::string_view field) {
   while (!stanza.empty()) {
-    size_t end = stanza.find('\n');
-    std::string_view line = stanza.substr(0, end);
-    stanza = end == std::string_view::npos ? "" : stanza.substr(end + 1);
+    std::string_view line = TakeField(stanza, '\n');
     if (!line.starts_with(field) || line.size() <= field.size() || line[field.size()] != ':') {
       continue;
     }
-    std::string_view value = line.substr(field.size() + 1);
-    size_t from = value.find_first_not_of(" \t");
-    if (from == std::string_view::npos) return "";
-    return std::string(value.substr(from, value.find_last_not_of(" \t") - from + 1));
+    return std::string(Trimmed(line.substr(field.size() + 1), " \t"));
   }
   return std::nullopt;
 }

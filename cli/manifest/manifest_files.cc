@@ -2,13 +2,13 @@
 #include "cli/manifest/manifest_files.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstdlib>
 #include <filesystem>
 #include <set>
 
 #include "cli/encoding/saved_text.h"
 #include "cli/manifest/format/rendering.h"
+#include "common/base/strings.h"
 #include "common/input/bounded_read.h"
 
 namespace weir::cli::manifest {
@@ -21,8 +21,7 @@ constexpr char kStandardInput[] = "<stdin>";
 constexpr size_t kDirectoryEntriesMax = 200'000;
 
 bool IsYamlFile(const fs::path& path) {
-  std::string extension = path.extension().string();
-  for (char& c : extension) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string extension = LowerCase(path.extension().string());
   return extension == ".yaml" || extension == ".yml";
 }
 

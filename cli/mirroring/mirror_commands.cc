@@ -72,8 +72,8 @@ void WarnOfUncopiedTopics(const std::string& mirror, const admin::CreateMirrorRe
   const auto& existing = response.existing_topics();
   if (existing.empty()) return;
   std::cerr << "weir: these topics exist here already, and are not copied: "
-            << Joined({existing.begin(), existing.end()}, ", ")
-            << "\nTo make them follow the source: weir mirror failback " << mirror << '\n';
+            << Joined(existing, ", ") << "\nTo make them follow the source: weir mirror failback "
+            << mirror << '\n';
 }
 
 host::Task<void> WarnOfOwnSchemaIds(Cluster& cluster) {

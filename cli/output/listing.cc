@@ -8,12 +8,14 @@
 #include <set>
 #include <utility>
 
+#include "common/base/strings.h"
+
 namespace weir::cli {
 namespace {
 
 std::string Title(const std::string& column) {
-  std::string title = column;
-  for (char& c : title) c = c == '_' ? '-' : static_cast<char>(std::toupper(c));
+  std::string title = UpperCase(column);
+  std::ranges::replace(title, '_', '-');
   return title;
 }
 
@@ -44,9 +46,7 @@ class Notes {
 
   void Print(std::ostream& out) const {
     for (const auto& [reason, names] : names_) {
-      const char* separator = "Note on ";
-      for (const std::string& name : names) out << std::exchange(separator, ", ") << name;
-      out << ": " << reason << '\n';
+      out << "Note on " << Joined(names, ", ") << ": " << reason << '\n';
     }
   }
 
@@ -116,8 +116,7 @@ void Listing::PrintText(std::ostream& out, const Terminal& terminal, bool is_wid
       lines[i].append(width - WidthOf(cells[i]) + 2, ' ');
     }
   }
-  for (const std::string& line : lines)
-    out << line.substr(0, line.find_last_not_of(' ') + 1) << '\n';
+  for (const std::string& line : lines) out << TrimmedRight(line, " ") << '\n';
   notes.Print(out);
 }
 

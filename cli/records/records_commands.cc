@@ -11,6 +11,7 @@
 #include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
 #include "cli/words/moment.h"
+#include "common/base/strings.h"
 #include "proto/admin/records.pb.h"
 
 namespace weir::cli {
@@ -24,12 +25,9 @@ struct OffsetsOptions {
 };
 
 std::string DamageText(const logs::OffsetsResponse& offsets) {
-  std::string text;
-  for (const auto& damage : offsets.damages()) {
-    text += (text.empty() ? "" : ",") + std::to_string(damage.from()) + "-" +
-            std::to_string(damage.to());
-  }
-  return text;
+  return Joined(offsets.damages(), ",", [](const auto& damage) {
+    return std::to_string(damage.from()) + "-" + std::to_string(damage.to());
+  });
 }
 
 host::Task<int> Offsets(Cluster& cluster, Common common, OffsetsOptions options) {

@@ -8,6 +8,7 @@
 
 #include "cli/output/listing.h"
 #include "cli/schemas/schema_words.h"
+#include "common/base/strings.h"
 #include "common/schema/schema_json.h"
 
 namespace weir::cli {
@@ -122,7 +123,7 @@ std::vector<std::string> ComparableLines(const weir::admin::v1::Schema& schema) 
   const auto add = [&](const std::string& text) {
     std::istringstream in(text);
     for (std::string line; std::getline(in, line);) {
-      lines.push_back(line.substr(0, line.find_last_not_of(" \t\r") + 1));
+      lines.emplace_back(TrimmedRight(line));
     }
   };
   add(Comparable(schema.text()));

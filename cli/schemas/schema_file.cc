@@ -4,13 +4,13 @@
 #include <google/protobuf/stubs/common.h>
 
 #include <algorithm>
-#include <cctype>
 #include <filesystem>
 #include <optional>
 
 #include "cli/encoding/saved_text.h"
 #include "cli/output/listing.h"
 #include "cli/schemas/schema_words.h"
+#include "common/base/strings.h"
 #include "common/input/bounded_read.h"
 #include "common/schema/limits.h"
 #include "common/schema/schema_json.h"
@@ -81,8 +81,8 @@ Result<std::optional<admin::Schema::Type>> NamedType(const SchemaArguments& argu
     if (!type) return Unusable("--type must be avro, protobuf or json");
     return type;
   }
-  std::string extension = std::filesystem::path(arguments.file).extension();
-  for (char& each : extension) each = static_cast<char>(std::tolower(static_cast<uint8_t>(each)));
+  const std::string extension =
+      LowerCase(std::filesystem::path(arguments.file).extension().string());
   if (extension == ".avsc") return admin::Schema::TYPE_AVRO;
   if (extension == ".proto") return admin::Schema::TYPE_PROTOBUF;
   if (extension != ".avdl") return std::nullopt;

@@ -4,7 +4,6 @@
 #include <google/protobuf/stubs/common.h>
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 
 #include "common/base/strings.h"
@@ -15,12 +14,6 @@ namespace {
 
 namespace admin = weir::admin::v1;
 using google::protobuf::FieldDescriptor;
-
-std::string InCapitals(std::string_view text) {
-  std::string capitals;
-  for (const unsigned char each : text) capitals += static_cast<char>(std::toupper(each));
-  return capitals;
-}
 
 // "MODE_READONLY" as "READONLY".
 std::string WithoutEnumPrefix(const std::string& name) { return name.substr(name.find('_') + 1); }
@@ -36,7 +29,7 @@ std::vector<std::string> EnumWords(const google::protobuf::EnumDescriptor& type)
 
 std::optional<int> EnumNumber(const google::protobuf::EnumDescriptor& type, std::string_view text) {
   const std::vector<std::string> words = EnumWords(type);
-  const auto found = std::ranges::find(words, InCapitals(text));
+  const auto found = std::ranges::find(words, UpperCase(text));
   if (found == words.end()) return std::nullopt;
   return type.value(static_cast<int>(found - words.begin()) + 1)->number();
 }
@@ -137,7 +130,7 @@ Result<void> SetSchemaSetting(admin::SchemaSettings& settings, const std::string
     if (!number) return must_be("one of " + Joined(EnumWords(*field->enum_type()), ", "));
     reflection->SetEnumValue(&settings, field, *number);
   } else if (field->type() == FieldDescriptor::TYPE_BOOL) {
-    const std::string word = InCapitals(value);
+    const std::string word = UpperCase(value);
     if (word != "TRUE" && word != "FALSE") return must_be("true or false");
     reflection->SetBool(&settings, field, word == "TRUE");
   } else {

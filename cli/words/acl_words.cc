@@ -2,7 +2,6 @@
 #include "cli/words/acl_words.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include "common/base/strings.h"
 #include "common/flags/values.h"
@@ -16,10 +15,8 @@ using security::ResourceType;
 
 // "TRANSACTIONAL_ID" as "transactional-id".
 std::string LowerWord(std::string_view name) {
-  std::string word(name);
-  for (char& c : word) {
-    c = c == '_' ? '-' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  }
+  std::string word = LowerCase(name);
+  std::ranges::replace(word, '_', '-');
   return word;
 }
 

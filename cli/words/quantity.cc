@@ -10,6 +10,7 @@
 #include <span>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/flags/addresses.h"
 #include "common/flags/values.h"
 
@@ -53,14 +54,14 @@ std::optional<double> TakeAmount(std::string_view& text) {
   const auto [end, error] = std::from_chars(text.begin(), text.end(), amount);
   if (error != std::errc() || text.starts_with('-') || !std::isfinite(amount)) return std::nullopt;
   text = {end, text.end()};
-  while (text.starts_with(' ')) text.remove_prefix(1);
+  text = TrimmedLeft(text, " ");
   return amount;
 }
 
 std::optional<double> TakeTimeUnit(std::string_view& text) {
   std::string_view word = text.substr(0, text.find_first_of(" 0123456789"));
   text.remove_prefix(word.size());
-  while (text.starts_with(' ')) text.remove_prefix(1);
+  text = TrimmedLeft(text, " ");
   if (word.size() > 3 && word.ends_with('s')) word.remove_suffix(1);
   return FactorOf(kMillisecondsPerUnit, word);
 }
@@ -69,9 +70,7 @@ std::optional<double> TakeTimeUnit(std::string_view& text) {
 std::string PrefixOfByteUnit(std::string_view unit) {
   if (unit.ends_with("/s")) unit.remove_suffix(2);
   if (unit.ends_with('B') || unit.ends_with('b')) unit.remove_suffix(1);
-  std::string prefix(unit);
-  for (char& c : prefix) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return prefix;
+  return LowerCase(unit);
 }
 
 // The duration of an option, where a bare number is seconds.

@@ -9,6 +9,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "common/base/strings.h"
+#include "common/flags/values.h"
 #include "common/input/bounded_read.h"
 
 namespace weir::cli {
@@ -50,13 +52,6 @@ void SetValue(std::vector<std::string>& command, std::string_view flag, const st
   if (!value.empty()) command.push_back(std::string(flag) + value);
 }
 
-std::vector<std::string> SplitAtCommas(const std::string& text) {
-  std::vector<std::string> parts;
-  std::istringstream in(text);
-  for (std::string part; std::getline(in, part, ',');) parts.push_back(part);
-  return parts;
-}
-
 std::string SuccessorOf(const std::string& endpoint, const Successors& successors) {
   auto found = successors.find(endpoint);
   return found == successors.end() ? endpoint : found->second;
@@ -66,11 +61,9 @@ std::string SuccessorOf(const std::string& endpoint, const Successors& successor
 std::string Readdressed(const std::string& word, const Successors& successors) {
   const size_t equals = word.find('=');
   if (!word.starts_with("--") || equals == std::string::npos) return word;
-  std::string list;
-  for (const std::string& each : SplitAtCommas(word.substr(equals + 1))) {
-    list += (list.empty() ? "" : ",") + SuccessorOf(each, successors);
-  }
-  return word.substr(0, equals + 1) + list;
+  const auto successor = [&](const std::string& each) { return SuccessorOf(each, successors); };
+  return word.substr(0, equals + 1) +
+         Joined(flags::SplitAtCommas(word.substr(equals + 1)), ",", successor);
 }
 
 // Where the controllers are said to be by their log, and where they are.
@@ -79,7 +72,7 @@ Successors MovesOf(const DevState& state) {
   for (const DevProcess& process : state.processes) {
     for (const std::string& word : process.command) {
       if (!word.starts_with(kMovedFlag)) continue;
-      for (const std::string& pair : SplitAtCommas(word.substr(kMovedFlag.size()))) {
+      for (const std::string& pair : flags::SplitAtCommas(word.substr(kMovedFlag.size()))) {
         const size_t equals = pair.find('=');
         if (equals != std::string::npos) moves[pair.substr(0, equals)] = pair.substr(equals + 1);
       }
@@ -176,8 +169,8 @@ void DevState::Readdress(const Successors& successors) {
   }
   ForgetMoves();
   if (moved.empty()) return;
-  std::string pairs;
-  for (const auto& [from, to] : moved) pairs += (pairs.empty() ? "" : ",") + from + "=" + to;
+  const std::string pairs =
+      Joined(moved, ",", [](auto& move) { return move.first + "=" + move.second; });
   for (DevProcess& process : processes) {
     if (process.is_controller()) process.command.push_back(kMovedFlag + pairs);
   }

@@ -2,7 +2,6 @@
 #include "cli/dev/run/kafka_environment.h"
 
 #include <algorithm>
-#include <cctype>
 #include <string_view>
 #include <utility>
 
@@ -33,10 +32,8 @@ NamedValues TakeNamed(Variables& variables, const std::string& name, const std::
   NamedValues all;
   for (const std::string& item : TakeList(variables, name)) {
     const size_t at = item.find(separator);
-    all.emplace_back(item.substr(0, at),
+    all.emplace_back(UpperCase(item.substr(0, at)),
                      at == std::string::npos ? "" : item.substr(at + separator.size()));
-    for (char& each : all.back().first)
-      each = static_cast<char>(std::toupper(static_cast<unsigned char>(each)));
   }
   return all;
 }
@@ -94,9 +91,8 @@ Result<void> TakeListeners(Variables& variables, KafkaEnvironment& read) {
 }
 
 std::string SettingNameOf(const std::string& variable) {
-  std::string name = variable.substr(kKafkaPrefix.size());
-  for (char& each : name)
-    each = each == '_' ? '.' : static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
+  std::string name = LowerCase(variable.substr(kKafkaPrefix.size()));
+  std::ranges::replace(name, '_', '.');
   return name;
 }
 

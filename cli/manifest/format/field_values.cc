@@ -2,7 +2,6 @@
 #include "cli/manifest/format/field_values.h"
 
 #include <algorithm>
-#include <cctype>
 #include <chrono>
 #include <limits>
 
@@ -17,11 +16,6 @@
 
 namespace weir::cli::manifest {
 namespace {
-
-std::string InUpperCase(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return text;
-}
 
 std::unexpected<Error> MustBe(const std::string& right, const std::string& text) {
   return Invalid("must be " + right + ", not " + flags::Printable(text));
@@ -45,7 +39,7 @@ Result<Value> MechanismIn(const std::string& text) {
   std::vector<std::string> names;
   for (int number = 1; number <= admin::MirrorSource::Mechanism_MAX; ++number) {
     names.push_back(SaslNameOf(static_cast<admin::MirrorSource::Mechanism>(number)));
-    if (names.back() != InUpperCase(text)) continue;
+    if (names.back() != UpperCase(text)) continue;
     return Value{.shown = names.back(), .text = std::to_string(number)};
   }
   return MustBe("one of " + Joined(names, ", "), text);
@@ -71,7 +65,7 @@ Result<Value> OwnerIn(const std::string& text) {
 
 // The cluster refuses these too, but a difference must not show them before that.
 Result<Value> UrlIn(const std::string& text) {
-  const std::string query = InUpperCase(text.substr(std::min(text.find('?'), text.size())));
+  const std::string query = UpperCase(text.substr(std::min(text.find('?'), text.size())));
   if (text.contains('@') || query.contains("SECRET") || query.contains("PASSWORD")) {
     return Invalid("must not contain a login: give the user and the password in their own keys");
   }

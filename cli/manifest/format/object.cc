@@ -20,8 +20,7 @@ constexpr size_t kQuotedBytesMax = 100;
 std::string WordFor(Kind kind) { return std::string(kKindWords.at(std::to_underlying(kind))); }
 
 Result<Kind> ParseKind(std::string_view word) {
-  std::string lower = Excerpt(word, kQuotedBytesMax);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string lower = LowerCase(Excerpt(word, kQuotedBytesMax));
   const auto* found = std::ranges::find(kKindWords, lower);
   if (found != kKindWords.end()) return static_cast<Kind>(found - kKindWords.begin());
   return Invalid("there is no kind " + flags::Printable(lower) + "; " +

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/text/utf8.h"
 
 namespace weir::cli {
@@ -16,7 +17,7 @@ constexpr std::string_view kBlanks = " \t\f";
 constexpr std::string_view kWhitespace = " \t\f\r\n";
 
 void Skip(std::string_view& text, std::string_view characters) {
-  text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
+  text = TrimmedLeft(text, characters);
 }
 
 std::string_view TakeUntil(std::string_view& text, std::string_view characters) {
@@ -29,11 +30,6 @@ bool Take(std::string_view& text, std::string_view prefix) {
   if (!text.starts_with(prefix)) return false;
   text.remove_prefix(prefix.size());
   return true;
-}
-
-std::string WithoutOuterWhitespace(std::string_view text) {
-  Skip(text, kWhitespace);
-  return std::string(text.substr(0, text.find_last_not_of(kWhitespace) + 1));
 }
 
 void AppendUtf8(std::string& text, uint32_t code) {
@@ -144,7 +140,7 @@ Result<Properties> ParseProperties(std::string_view text,
                   "line " + std::to_string(line) +
                       " has a \\u without a character's four digits: write a backslash as \\\\");
     }
-    properties[*key] = WithoutOuterWhitespace(*value);
+    properties[*key] = Trimmed(*value, kWhitespace);
   }
   return properties;
 }
