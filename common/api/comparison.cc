@@ -3,10 +3,11 @@
 
 #include <google/protobuf/reflection.h>
 
-#include <cctype>
 #include <charconv>
 #include <span>
 #include <utility>
+
+#include "common/base/strings.h"
 
 namespace weir::api {
 namespace {
@@ -30,11 +31,6 @@ bool Resembles(std::string_view text, std::string_view pattern) {
   return text.ends_with(pattern);
 }
 
-std::string InLowerCase(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
-
 template <class T>
 bool Holds(const T& held, Comparator comparator, const T& value) {
   switch (comparator) {
@@ -52,7 +48,7 @@ bool Holds(const T& held, Comparator comparator, const T& value) {
       return held == value;
     case Comparator::kEqualInAnyCase:
       if constexpr (std::is_same_v<T, std::string>)
-        return Resembles(InLowerCase(held), InLowerCase(value));
+        return Resembles(LowerCase(held), LowerCase(value));
       return held == value;
     case Comparator::kUnequal:
       return !Holds(held, Comparator::kEqual, value);

@@ -2,9 +2,9 @@
 #include "common/flags/assignments.h"
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/flags/kafka_properties.h"
 #include "common/text/nearest.h"
 
@@ -13,20 +13,12 @@ namespace {
 
 constexpr std::string_view kPrefix = "WEIR_";
 
-std::string_view Trimmed(std::string_view text) {
-  const size_t first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") + 1 - first);
-}
-
 // Of --kafka-listen, WEIR_KAFKA_LISTEN and kafka.listen alike.
 std::string FlagOf(std::string_view typed) {
-  while (typed.starts_with('-')) typed.remove_prefix(1);
+  typed = TrimmedLeft(typed, "-");
   if (typed.starts_with(kPrefix)) typed.remove_prefix(kPrefix.size());
-  std::string flag(typed);
-  for (char& c : flag) {
-    c = c == '-' || c == '.' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  }
+  std::string flag = LowerCase(typed);
+  std::ranges::replace_if(flag, [](char c) { return c == '-' || c == '.'; }, '_');
   return flag;
 }
 
@@ -114,11 +106,7 @@ std::string NoSuchFlag(std::string_view typed, const Names& known) {
              .value_or(meant ? "did you mean " + dashes + *meant + "?" : "--help lists them");
 }
 
-std::string VariableOf(std::string_view flag) {
-  std::string name(kPrefix);
-  for (char c : flag) name += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return name;
-}
+std::string VariableOf(std::string_view flag) { return std::string(kPrefix) + UpperCase(flag); }
 
 Result<std::vector<Assignment>> ParseFile(const std::string& path, std::string_view text,
                                           const Names& known) {

@@ -2,19 +2,11 @@
 #include "common/flags/values.h"
 
 #include <cctype>
-#include <cstddef>
 
 #include "common/base/strings.h"
 
 namespace weir::flags {
 namespace {
-
-std::string_view WithoutWhitespace(std::string_view text) {
-  constexpr std::string_view kWhitespace = " \t\r\n";
-  const size_t first = text.find_first_not_of(kWhitespace);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kWhitespace) + 1 - first);
-}
 
 std::string Escaped(char c) {
   const auto byte = static_cast<unsigned char>(c);
@@ -28,24 +20,18 @@ std::string Escaped(char c) {
 }  // namespace
 
 std::string Unquoted(std::string_view value) {
-  value = WithoutWhitespace(value);
+  value = Trimmed(value);
   const bool opens = value.starts_with('"') || value.starts_with('\'');
   if (opens && value.find(value.front(), 1) == value.size() - 1) {
-    value = WithoutWhitespace(value.substr(1, value.size() - 2));
+    value = Trimmed(value.substr(1, value.size() - 2));
   }
   return std::string(value);
 }
 
 std::vector<std::string> SplitAtCommas(std::string_view value) {
-  std::vector<std::string> parts(1);
-  for (const char c : value) {
-    if (c == ',') {
-      parts.emplace_back();
-    } else {
-      parts.back() += c;
-    }
-  }
-  return parts;
+  const std::vector<std::string_view> parts = SplitAt(value, ',');
+  if (parts.empty()) return {""};
+  return {parts.begin(), parts.end()};
 }
 
 std::vector<std::string> ItemsOf(std::string_view value) {

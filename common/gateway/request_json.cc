@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/gateway/readable_bytes.h"
 #include "common/http/url.h"
 #include "common/text/nearest.h"
@@ -39,12 +40,6 @@ MessagePointer ParseJson(const Descriptor& type, std::string_view json) {
   return status.ok() ? std::move(message) : nullptr;
 }
 
-std::string CommaSeparated(const std::vector<std::string>& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
-  return text;
-}
-
 // Protobuf's JSON accepts both spellings.
 const FieldDescriptor* FieldNamed(const Descriptor& type, const std::string& name) {
   const FieldDescriptor* field = type.FindFieldByName(name);
@@ -66,7 +61,7 @@ std::unexpected<Refusal> UnknownField(const Descriptor& type, const std::string&
   return Invalid("unknown field \"" + prefix + quoted + "\"" +
                  (nearest ? " (did you mean \"" + prefix + *nearest + "\"?)" : "") + "; " +
                  type.name() + " has " +
-                 (names.empty() ? "no fields" : "the fields " + CommaSeparated(names)));
+                 (names.empty() ? "no fields" : "the fields " + Joined(names, ", ")));
 }
 
 std::string ExpectedValue(const FieldDescriptor& field) {
@@ -83,7 +78,7 @@ std::string ExpectedValue(const FieldDescriptor& field) {
   for (int i = 0; i < field.enum_type()->value_count(); ++i) {
     names.push_back(field.enum_type()->value(i)->name());
   }
-  return "one of " + CommaSeparated(names);
+  return "one of " + Joined(names, ", ");
 }
 
 std::unexpected<Refusal> WrongValue(const std::string& path, const std::string& expected) {

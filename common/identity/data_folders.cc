@@ -6,6 +6,8 @@
 #include <optional>
 #include <set>
 
+#include "common/base/strings.h"
+
 namespace weir::identity {
 namespace {
 
@@ -43,12 +45,6 @@ host::Task<Result<void>> Found(host::Disk* disk, DataFolder identity) {
 }
 
 Error At(const std::string& path, const Error& error) { return error.While("data folder " + path); }
-
-std::string Among(const std::vector<DirectoryId>& ids) {
-  std::string words;
-  for (const DirectoryId& id : ids) words += (words.empty() ? "" : ", ") + id.ToString();
-  return words;
-}
 
 // All of them are of one process, of one cluster, and no two of them the same.
 Result<ClusterId> CheckMixture(const std::vector<FoundFolder>& folders, const std::string& role,
@@ -141,7 +137,7 @@ Result<DataFolders> JudgeFolders(std::vector<Looked> found, host::Random& random
         Error{Error::Kind::kNotFound, "data folder " + folder.path +
                                           " is empty, and this process had a folder with the "
                                           "identity " +
-                                          Among(result.missing) +
+                                          Joined(result.missing, ", ", &DirectoryId::ToString) +
                                           " that is not there: mount its volume; if the "
                                           "disk was replaced by an empty one, make a file '" +
                                           kReplacedFile + "' in the folder, and start again"});

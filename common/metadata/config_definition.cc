@@ -141,7 +141,7 @@ std::optional<Duration> ParseByDuration(std::string_view value) {
   std::string text(Trimmed(value));
   if (!text.starts_with(kPrefix)) return std::nullopt;
   text.erase(0, kPrefix.size());
-  for (char& c : text) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
+  text = UpperCase(text);
   std::string_view rest = text;
   double seconds = 0;
   // Each of these takes its part from the front, if that is next.
@@ -172,23 +172,15 @@ std::optional<Duration> ParseByDuration(std::string_view value) {
 
 // In any case, as Kafka reads them.
 std::optional<bool> ParseBool(std::string_view value) {
-  std::string lower(Trimmed(value));
-  for (char& c : lower) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+  const std::string lower = LowerCase(Trimmed(value));
   if (lower == "true") return true;
   if (lower == "false") return false;
   return std::nullopt;
 }
 
 std::vector<std::string_view> ParseList(std::string_view value) {
-  std::vector<std::string_view> items;
-  std::string_view rest = Trimmed(value);
-  while (!rest.empty()) {
-    size_t comma = rest.find(',');
-    items.push_back(Trimmed(rest.substr(0, comma)));
-    if (comma == std::string_view::npos) break;
-    rest.remove_prefix(comma + 1);
-    if (rest.empty()) items.push_back("");
-  }
+  std::vector<std::string_view> items = SplitAt(Trimmed(value), ',');
+  for (std::string_view& item : items) item = Trimmed(item);
   return items;
 }
 

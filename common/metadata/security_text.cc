@@ -4,6 +4,7 @@
 #include <iomanip>
 #include <sstream>
 
+#include "common/base/strings.h"
 #include "common/metadata/security_records.h"
 #include "common/security/admin/names.h"
 #include "common/security/admin/quota_keys.h"
@@ -15,9 +16,7 @@ using security::Quoted;
 using Stored = v1::SecurityRecord;
 
 std::string QuotedList(const google::protobuf::RepeatedPtrField<std::string>& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "" : " ") + Quoted(name);
-  return "(" + text + ")";
+  return "(" + Joined(names, " ", Quoted) + ")";
 }
 
 std::string UserText(const Stored::User& user) {

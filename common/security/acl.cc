@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/security/host_pattern.h"
 
 namespace weir::security {
@@ -74,10 +74,8 @@ std::optional<Enum> NumberedIn(const std::array<Named<Enum>, N>& all, int number
 }
 
 std::string Folded(std::string_view name) {
-  std::string folded;
-  for (const unsigned char c : name) {
-    if (c != '_' && c != '-') folded += static_cast<char>(std::toupper(c));
-  }
+  std::string folded = UpperCase(name);
+  std::erase_if(folded, [](char c) { return c == '_' || c == '-'; });
   return folded;
 }
 
@@ -91,11 +89,10 @@ template <class Enum, size_t N>
 Answer<Enum> ParseIn(const std::array<Named<Enum>, N>& all, std::string_view what,
                      std::string_view name) {
   const std::string wanted = Folded(name);
-  std::string valid;
   for (const Named<Enum>& each : all) {
     if (Folded(each.name) == wanted) return each.value;
-    valid += (valid.empty() ? "" : ", ") + std::string(each.name);
   }
+  const std::string valid = Joined(all, ", ", &Named<Enum>::name);
   return Invalid("unknown " + std::string(what) + " '" + Short(name) + "': use one of " + valid);
 }
 

@@ -3,18 +3,13 @@
 
 #include <charconv>
 
+#include "common/base/strings.h"
+
 namespace weir::security {
 namespace {
 
 constexpr std::string_view kScheme = "weir://";
 constexpr std::string_view kAnyId = "any";
-
-// Removes the text up to the next slash, and the slash.
-std::string_view TakeSegment(std::string_view& path) {
-  const std::string_view segment = path.substr(0, path.find('/'));
-  path.remove_prefix(std::min(path.size(), segment.size() + 1));
-  return segment;
-}
 
 }  // namespace
 
@@ -30,8 +25,8 @@ std::string UriOf(const ProcessIdentity& process) {
 std::optional<ProcessIdentity> ParseProcessUri(std::string_view uri) {
   if (!uri.starts_with(kScheme)) return std::nullopt;
   std::string_view rest = uri.substr(kScheme.size());
-  ProcessIdentity process{.cluster = std::string(TakeSegment(rest))};
-  if (TakeSegment(rest) == NameOf(ProcessRole::kController)) {
+  ProcessIdentity process{.cluster = std::string(TakeField(rest, '/'))};
+  if (TakeField(rest, '/') == NameOf(ProcessRole::kController)) {
     process.role = ProcessRole::kController;
   }
   int32_t id = -1;

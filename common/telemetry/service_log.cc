@@ -8,13 +8,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cstring>
 #include <ctime>
 #include <deque>
 #include <mutex>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/telemetry/log.h"
 #include "common/text/rfc3339.h"
 
@@ -125,8 +125,7 @@ Result<void> StartServiceLog(const char* program, const ServiceLogConfig& config
 }
 
 Result<void> SetLogLevel(std::string_view level) {
-  std::string name(level);
-  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  std::string name = LowerCase(level);
   if (name == "warn") name = "warning";
   const bool is_debug = name == "debug";
   const auto severity = is_debug ? 0 : std::ranges::find(kSeverities, name) - kSeverities.begin();

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/access/authorization/access_control.h"
 
-#include <cctype>
+#include <algorithm>
 #include <map>
 #include <utility>
 
 #include "common/access/audit/audit_log.h"
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/security/authorizer.h"
 
 namespace weir::access {
@@ -181,8 +182,8 @@ std::optional<std::string> ListingFilter::WhyPartial() const {
       control_.authorizer().AllowsOnAll(IdentityOf(caller_), HostOf(caller_), operation_, type_)) {
     return std::nullopt;
   }
-  std::string noun(NameOf(type_));
-  for (char& letter : noun) letter = letter == '_' ? ' ' : static_cast<char>(std::tolower(letter));
+  std::string noun = LowerCase(NameOf(type_));
+  std::ranges::replace(noun, '_', ' ');
   return "ACLs hide any " + noun + " on which you lack " + std::string(NameOf(operation_)) + ".";
 }
 

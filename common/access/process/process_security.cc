@@ -8,6 +8,7 @@
 
 #include "common/access/authentication/authenticator.h"
 #include "common/access/authentication/identity_providers.h"
+#include "common/base/strings.h"
 #include "common/input/bounded_read.h"
 #include "proto/node/health.pb.h"
 
@@ -38,10 +39,7 @@ Result<std::string> ReadTokenSecret(const std::string& path) {
 }
 
 void WarnOfExposure(const ProcessSettings& settings) {
-  std::string names;
-  for (const std::string& name : ExposedListeners(settings)) {
-    names += (names.empty() ? "" : ", ") + name;
-  }
+  const std::string names = Joined(ExposedListeners(settings), ", ");
   LOG_IF(WARNING, !names.empty())
       << "these listeners accept connections from other machines without authentication: " << names
       << ". See docs/operations/security.md";

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <charconv>
 #include <chrono>
 #include <optional>
@@ -37,11 +36,6 @@ constexpr Choices<Protocol> kProtocols = {
     {NameOf(Protocol::kSaslSsl), Protocol::kSaslSsl}};
 constexpr int64_t kSecondsMax = int64_t{10} * 365 * 24 * 3600;
 
-bool AreEqualIgnoringCase(std::string_view a, std::string_view b) {
-  return std::ranges::equal(
-      a, b, [](unsigned char x, unsigned char y) { return std::toupper(x) == std::toupper(y); });
-}
-
 // Reads flags, and keeps the first mistake.
 class FlagReader {
  public:
@@ -62,7 +56,7 @@ class FlagReader {
   T Choose(const std::string& flag, const std::string& word, Choices<T> choices) {
     std::string names;
     for (const auto& [name, value] : choices) {
-      if (AreEqualIgnoringCase(name, word)) return value;
+      if (EqualsIgnoringCase(name, word)) return value;
       names += (names.empty() ? "" : ", ") + std::string(name);
     }
     Reject("--" + flag + ": " + flags::Printable(word) + " is not one of " + names);
@@ -262,9 +256,7 @@ security::AuthenticationSettings ReadAuthentication(FlagReader& flags) {
   if (auto chosen = flags.List("sasl_mechanisms"); !chosen.empty()) {
     out.mechanisms = std::move(chosen);
   }
-  for (std::string& name : out.mechanisms) {
-    std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::toupper(c); });
-  }
+  for (std::string& name : out.mechanisms) name = UpperCase(name);
   return out;
 }
 

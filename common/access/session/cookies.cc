@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/access/session/cookies.h"
 
-#include <algorithm>
 #include <ranges>
 #include <utility>
+
+#include "common/base/strings.h"
 
 namespace weir::access {
 namespace {
@@ -28,8 +29,7 @@ std::vector<std::string> CookieValues(const http::Request& request, std::string_
   for (const auto& [header, text] : request.headers) {
     if (header != "cookie") continue;
     for (const auto part : std::views::split(text, ';')) {
-      std::string_view pair(part);
-      pair.remove_prefix(std::min(pair.find_first_not_of(' '), pair.size()));
+      const std::string_view pair = TrimmedLeft(std::string_view(part), " ");
       if (pair.starts_with(prefix) && pair != prefix) {
         values.emplace_back(pair.substr(prefix.size()));
       }

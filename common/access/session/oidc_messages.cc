@@ -20,11 +20,9 @@ std::unexpected<Error> Unusable(std::string why) {
 }
 
 std::string FormOf(const http::QueryParameters& parameters) {
-  std::string form;
-  for (const auto& [name, value] : parameters) {
-    form += (form.empty() ? "" : "&") + name + "=" + http::PercentEncoded(value);
-  }
-  return form;
+  return Joined(parameters, "&", [](const auto& parameter) {
+    return parameter.first + "=" + http::PercentEncoded(parameter.second);
+  });
 }
 
 bool Lists(const nlohmann::json& document, std::string_view member, std::string_view value) {

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/codec/big_endian.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/once_per_turn.h"
@@ -55,9 +56,8 @@ Pieces FrameOf(Kind kind, std::string text = {}) {
 }
 
 std::pair<std::string, std::string> SplitAtZero(std::string_view text) {
-  const size_t zero = std::min(text.find('\0'), text.size());
-  return {std::string(text.substr(0, zero)),
-          std::string(text.substr(std::min(zero + 1, text.size())))};
+  const std::string_view first = TakeField(text, '\0');
+  return {std::string(first), std::string(text)};
 }
 
 CallStatus StatusIn(std::string_view text) {

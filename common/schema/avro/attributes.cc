@@ -11,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/schema/avro/json_scalars.h"
 #include "common/schema/avro/limits.h"
 #include "common/schema/avro/names.h"
@@ -35,8 +36,7 @@ std::string CustomProperties(const JsonValue& json, std::span<const std::string_
 
 // Java reads a string as a float's default, which is the only way to write NaN or an infinity.
 std::optional<std::string> FloatingDefault(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
+  text = Trimmed(text, " ");
   if (text.starts_with('+')) text.remove_prefix(1);
   if (NonFiniteValue(text)) return Quoted(text);
   if (!text.empty() && std::string_view("dDfF").contains(text.back())) text.remove_suffix(1);
@@ -54,8 +54,7 @@ Checked<std::string> ReadDefault(const JsonValue& value, const Node& type) {
 }
 
 Checked<std::string_view> ReadOrder(const JsonValue& order) {
-  std::string word(order.is_string() ? order.text() : "");
-  for (char& c : word) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  const std::string word = LowerCase(order.is_string() ? order.text() : "");
   if (word == "ascending") return "";
   if (word == "descending") return "descending";
   if (word == "ignore") return "ignore";

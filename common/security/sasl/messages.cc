@@ -2,7 +2,6 @@
 #include "common/security/sasl/messages.h"
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 #include <utility>
 
@@ -12,29 +11,9 @@
 namespace weir::security {
 namespace {
 
-// Removes the text up to `separator`, and the separator. Nothing if there is none.
-std::optional<std::string_view> TakeUntil(std::string_view& text, char separator) {
-  const size_t at = text.find(separator);
-  if (at == std::string_view::npos) return std::nullopt;
-  const std::string_view taken = text.substr(0, at);
-  text.remove_prefix(at + 1);
-  return taken;
-}
-
-// The same where the end of the text counts as a separator.
-std::string_view TakeField(std::string_view& text, char separator) {
-  const auto field = TakeUntil(text, separator);
-  return field ? *field : std::exchange(text, {});
-}
-
 std::optional<std::string_view> After(std::string_view prefix, std::string_view text) {
   if (!text.starts_with(prefix)) return std::nullopt;
   return text.substr(prefix.size());
-}
-
-bool EqualsIgnoringCase(std::string_view text, std::string_view lower_case) {
-  return std::ranges::equal(text, lower_case,
-                            [](unsigned char a, char b) { return std::tolower(a) == b; });
 }
 
 bool IsVisibleAscii(std::string_view text) {
@@ -57,7 +36,7 @@ std::unexpected<Refusal> ActsForAnother() {
 // A saslname, in which "," and "=" are written "=2C" and "=3D".
 std::optional<std::string> UnescapeName(std::string_view escaped) {
   std::string name;
-  while (const auto plain = TakeUntil(escaped, '=')) {
+  while (const auto plain = TakeTerminated(escaped, '=')) {
     name += *plain;
     if (!escaped.starts_with("2C") && !escaped.starts_with("3D")) return std::nullopt;
     name += escaped.starts_with("2C") ? ',' : '=';
@@ -70,8 +49,8 @@ std::optional<std::string> UnescapeName(std::string_view escaped) {
 
 // Removes "n,," or "n,a=NAME,", and returns that name.
 Answer<std::string> TakeGs2Header(std::string_view& message) {
-  const auto binding = TakeUntil(message, ',');
-  const auto authorization = TakeUntil(message, ',');
+  const auto binding = TakeTerminated(message, ',');
+  const auto authorization = TakeTerminated(message, ',');
   if (!binding || !authorization) return Malformed("GS2 header");
   if (binding->starts_with("p=")) return RejectLogin("channel binding is not supported");
   if (binding != "n" && binding != "y") return Malformed("GS2 header");
@@ -84,15 +63,14 @@ Answer<std::string> TakeGs2Header(std::string_view& message) {
 // "SCHEME credentials"; nothing if it is of another scheme.
 std::optional<std::string_view> CredentialsOf(std::string_view scheme, std::string_view header) {
   if (!EqualsIgnoringCase(TakeField(header, ' '), scheme)) return std::nullopt;
-  header.remove_prefix(std::min(header.size(), header.find_first_not_of(' ')));
-  return header;
+  return TrimmedLeft(header, " ");
 }
 
 Answer<PasswordLogin> ParseBasic(std::string_view encoded) {
   if (encoded.size() > kPasswordMessageBytesMax) return TooLarge(encoded, kPasswordMessageBytesMax);
   const std::string decoded = DecodeBase64(encoded).value_or("");
   std::string_view password = decoded;
-  const auto user = TakeUntil(password, ':');
+  const auto user = TakeTerminated(password, ':');
   if (!user || user->empty() || password.empty()) return Malformed("Basic credentials");
   return PasswordLogin{std::string(*user), std::string(password)};
 }
@@ -137,8 +115,8 @@ Answer<ScramClientFinal> ParseScramClientFinal(std::string_view message) {
 
 Answer<PasswordLogin> ParsePlain(std::string_view message) {
   if (message.size() > kPasswordMessageBytesMax) return TooLarge(message, kPasswordMessageBytesMax);
-  const auto authorization_id = TakeUntil(message, '\0');
-  const auto user = TakeUntil(message, '\0');
+  const auto authorization_id = TakeTerminated(message, '\0');
+  const auto user = TakeTerminated(message, '\0');
   if (!authorization_id || !user || user->empty() || message.empty() || message.contains('\0')) {
     return Malformed("PLAIN message");
   }

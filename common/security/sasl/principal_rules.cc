@@ -4,10 +4,10 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/security/sasl/principal.h"
 
 namespace weir::security {
@@ -81,10 +81,7 @@ std::string Substitute(std::string_view text, const RE2& pattern, std::string_vi
 // `letter` is "L", "U" or empty.
 std::string InCase(std::string_view letter, std::string name) {
   if (letter.empty()) return name;
-  std::ranges::transform(name, name.begin(), [letter](unsigned char c) {
-    return static_cast<char>(letter == "L" ? std::tolower(c) : std::toupper(c));
-  });
-  return name;
+  return letter == "L" ? LowerCase(name) : UpperCase(name);
 }
 
 }  // namespace

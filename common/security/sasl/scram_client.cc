@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/security/sasl/scram_client.h"
 
-#include <algorithm>
 #include <charconv>
 #include <optional>
 #include <utility>
@@ -26,8 +25,7 @@ std::string EscapedName(std::string_view name) {
 
 // Removes the first attribute from `rest`. Returns its value, or nothing if it has another name.
 std::string_view TakeAttribute(std::string_view& rest, std::string_view prefix) {
-  const std::string_view attribute = rest.substr(0, rest.find(','));
-  rest.remove_prefix(std::min(attribute.size() + 1, rest.size()));
+  const std::string_view attribute = TakeField(rest, ',');
   return attribute.starts_with(prefix) ? attribute.substr(prefix.size()) : "";
 }
 

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/host/certificates/revocation_list.h"
 
 namespace weir::host {
@@ -55,10 +56,7 @@ Result<void> CheckExpectation(X509* certificate, const std::optional<ProcessIden
                               const HandshakePolicy& policy) {
   if (const auto* expected = std::get_if<ExpectedHost>(&policy.peer)) {
     if (NamesHost(certificate, expected->host) || (expected->accepts_process && named)) return {};
-    std::string hosts;
-    for (const std::string& host : AlternativeNamesOf(certificate).hosts) {
-      hosts += (hosts.empty() ? "" : ", ") + host;
-    }
+    const std::string hosts = Joined(AlternativeNamesOf(certificate).hosts, ", ");
     return Because("it does not name the host " + expected->host + "; it names " +
                    (hosts.empty() ? "none" : Excerpt(hosts, kQuotedBytesMax)));
   }

@@ -9,6 +9,7 @@
 #include <array>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/host/posix/system_clock.h"
 #include "common/host/posix/tls/tls_session.h"
 #include "common/host/posix/trust/system_authorities.h"
@@ -151,10 +152,7 @@ Result<void> CheckHosts(const TlsSource& source, X509* certificate) {
     const std::string host =
         advertised.starts_with('[') ? advertised.substr(1, advertised.size() - 2) : advertised;
     if (NamesHost(certificate, host)) continue;
-    std::string named;
-    for (const std::string& each : AlternativeNamesOf(certificate).hosts) {
-      named += (named.empty() ? "" : ", ") + each;
-    }
+    const std::string named = Joined(AlternativeNamesOf(certificate).hosts, ", ");
     return BadFile(source.certificate,
                    "the certificate does not name " + host + ", where clients connect (it names " +
                        (named.empty() ? "no host" : named) + "): issue it with --host " + host +

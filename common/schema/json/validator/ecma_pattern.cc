@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/schema/json/limits.h"
 
 namespace weir::schema::json {
@@ -253,11 +254,7 @@ class PatternTranslator {
     return true;
   }
 
-  std::string_view TakeUntil(char end) {
-    const std::string_view taken = rest_.substr(0, rest_.find(end));
-    rest_.remove_prefix(std::min(rest_.size(), taken.size() + 1));
-    return taken;
-  }
+  std::string_view TakeUntil(char end) { return TakeField(rest_, end); }
 
   void CopyByte() {
     result_.expression += rest_.front();

@@ -2,13 +2,13 @@
 #include "common/schema/protobuf/source/layout.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <set>
 #include <string>
 #include <tuple>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/schema/protobuf/payload/legible.h"
 
 namespace weir::schema::protobuf {
@@ -36,9 +36,7 @@ bool HasSourceForm(const pb::FieldDescriptor& field) {
     return !field.is_extension() && type.options().ByteSizeLong() == kMapEntryOptionBytes &&
            IsBare(*type.field(0)) && IsBare(*type.field(1));
   }
-  std::string lower_case = type.name();
-  for (char& letter : lower_case) letter = static_cast<char>(std::tolower(letter));
-  return field.name() == lower_case;
+  return field.name() == LowerCase(type.name());
 }
 
 std::unexpected<Problem> RejectLayout(const std::string& name) {

@@ -6,18 +6,13 @@
 #include <limits>
 #include <map>
 
+#include "common/base/strings.h"
 #include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/scalar_text.h"
 #include "common/schema/protobuf/payload/validator.h"
 
 namespace weir::schema::protobuf {
 namespace {
-
-std::string CommaSeparated(const std::vector<std::string>& items) {
-  std::string text;
-  for (const std::string& item : items) text += (text.empty() ? "" : ", ") + item;
-  return text;
-}
 
 // A serializer leaves such a value out, and an option that names the field keeps it.
 bool IsImplicitDefault(const Field& field, Occurrences values) {
@@ -170,13 +165,13 @@ std::string OptionPrinter::Aggregate(const MessageType& type, Occurrences parts)
   std::vector<std::string> members;
   for (Occurrences rest = view.all(); !rest.empty() && printed_bytes_ <= kPrintedBytesMax;) {
     const Field& field = *rest.front().field;
-    const std::string values = CommaSeparated(Values(field, TakeFirstField(rest)));
+    const std::string values = Joined(Values(field, TakeFirstField(rest)), ", ");
     if (values.empty()) continue;
     const bool is_named_by_type = field.type == FieldType::kGroup && !field.is_extension();
     members.push_back((is_named_by_type ? std::string(field.message->short_name()) : field.name) +
                       ": " + (field.is_repeated ? "[" + values + "]" : values));
   }
-  return members.empty() ? "{}" : "{ " + CommaSeparated(members) + " }";
+  return members.empty() ? "{}" : "{ " + Joined(members, ", ") + " }";
 }
 
 }  // namespace weir::schema::protobuf

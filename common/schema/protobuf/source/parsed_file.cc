@@ -10,13 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/schema/protobuf/payload/legible.h"
 #include "common/schema/protobuf/payload/scalar_text.h"
 
 namespace weir::schema::protobuf {
 namespace {
 
-constexpr std::string_view kBlanks = " \t\r\n";
 constexpr std::string_view kBase64Alphabet =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_=";
 
@@ -99,8 +99,7 @@ void QualifyConfluentOption(pb::UninterpretedOption::NamePart& name) {
 }
 
 std::string WithoutLineBreaks(std::string_view text) {
-  const size_t begin = std::min(text.find_first_not_of(kBlanks), text.size());
-  std::string joined(text.substr(begin, text.find_last_not_of(kBlanks) + 1 - begin));
+  std::string joined(Trimmed(text));
   std::erase_if(joined, [](char each) { return each == '\r' || each == '\n'; });
   return joined;
 }
