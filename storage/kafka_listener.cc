@@ -7,6 +7,8 @@
 #include <charconv>
 #include <string_view>
 
+#include "common/base/strings.h"
+
 namespace weir::storage {
 namespace {
 
@@ -94,9 +96,8 @@ const KafkaListener* Named(const std::vector<KafkaListener>& listeners, const st
 Result<std::vector<KafkaListener>> ParseKafkaListeners(const std::string& flag,
                                                        const std::string& text) {
   std::vector<KafkaListener> listeners;
-  for (size_t from = 0; from < text.size();) {
-    const size_t comma = std::min(text.find(',', from), text.size());
-    auto one = ParseOne(flag, std::string_view(text).substr(from, comma - from));
+  for (std::string_view rest = text; !rest.empty();) {
+    auto one = ParseOne(flag, TakeField(rest, ','));
     if (!one) return std::unexpected(one.error());
     if (Named(listeners, one->name) != nullptr) {
       return Invalid(flag, "two listeners are called " + Quoted(one->name) +
@@ -104,7 +105,6 @@ Result<std::vector<KafkaListener>> ParseKafkaListeners(const std::string& flag,
                                "inside=10.0.0.1:9092,outside=10.0.0.1:9094");
     }
     listeners.push_back(std::move(*one));
-    from = comma + 1;
   }
   if (listeners.size() > kListenersMax) {
     return Invalid(flag, std::to_string(listeners.size()) + " listeners are too many: a node has " +

@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "common/base/strings.h"
+
 namespace weir::storage {
 
 void NodeDisks::Fail(const DirectoryId& id, const Error& error) {
@@ -52,10 +54,8 @@ void NodeDisks::AddTo(node::v1::Heartbeat& heartbeat) {
     disk->set_file_system(room->second.file_system);
   }
   // Which of them lay where, only they could say.
-  std::string reasons;
-  for (const auto& [path, error] : folders_.unusable) {
-    reasons += (reasons.empty() ? "" : "; ") + error.message;
-  }
+  const std::string reasons =
+      Joined(folders_.unusable, "; ", [](const auto& each) { return each.second.message; });
   for (const DirectoryId& missing : folders_.missing) {
     node::v1::Disk* disk = heartbeat.add_disks();
     disk->set_directory_id(missing.ToBytes());

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/base/planted_bug.h"
+#include "common/base/strings.h"
 #include "common/metadata/placement.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/draft.h"
@@ -155,9 +156,7 @@ std::vector<NodeId> NodesOf(const std::vector<Replica>& replicas) {
 std::string ListOf(const std::vector<Replica>& replicas) { return ListOf(NodesOf(replicas)); }
 
 std::string ListOf(const std::vector<NodeId>& nodes) {
-  std::string list;
-  for (NodeId node : nodes) list += (list.empty() ? "" : " ") + std::to_string(node.value());
-  return "(" + list + ")";
+  return "(" + Joined(nodes, " ", [](NodeId node) { return std::to_string(node.value()); }) + ")";
 }
 
 }  // namespace weir::decide

@@ -8,6 +8,7 @@
 
 #include "common/base/excerpt.h"
 #include "common/base/planted_bug.h"
+#include "common/base/strings.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/leaderless.h"
 #include "controller/decide/levels.h"
@@ -259,10 +260,7 @@ void FindDisks(const HealthFacts& facts, Findings& findings) {
 }
 
 void FindOutdatedControllers(const HealthFacts& facts, Findings& findings) {
-  std::string current;
-  for (const metadata::Voter& voter : facts.image.voters) {
-    current += (current.empty() ? "" : ",") + voter.endpoint;
-  }
+  const std::string current = Joined(facts.image.voters, ",", &metadata::Voter::endpoint);
   for (const NodeId id : facts.with_outdated_controllers) {
     const std::string number = std::to_string(id.value());
     Add(findings, kWarning, "controllers_outdated", "nodes/" + number,
@@ -394,8 +392,7 @@ void FindFeatures(const HealthFacts& facts, Findings& findings) {
               ". Run weir feature upgrade " + ours.name + " " + std::to_string(common.max_level) +
               " once you are sure that you will not downgrade");
     } else if (!common.behind.empty()) {
-      std::string who;
-      for (const std::string& name : common.behind) who += (who.empty() ? "" : ", ") + name;
+      const std::string who = Joined(common.behind, ", ");
       Add(findings, kWarning, "feature_behind", subject,
           "feature " + ours.name + " stays at level " + std::to_string(level) + " because of " +
               Excerpt(who, kWordsMost) +

@@ -6,8 +6,8 @@
 #include <set>
 #include <sstream>
 #include <string>
-#include <utility>
 
+#include "common/base/strings.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/mirror.h"
 #include "common/metadata/topic_name.h"
@@ -71,10 +71,7 @@ void AddStuck(const metadata::Image& image, const decide::PartitionName& partiti
 }
 
 void PutFirstFew(const std::set<std::string>& items, std::ostringstream& message) {
-  const char* separator = " ";
-  for (const std::string& item : items | std::views::take(kClientsNamedMax)) {
-    message << std::exchange(separator, ", ") << item;
-  }
+  if (!items.empty()) message << " " << Joined(items | std::views::take(kClientsNamedMax), ", ");
   if (items.size() > kClientsNamedMax) message << " and others";
 }
 

@@ -9,6 +9,8 @@
 #include <tuple>
 #include <vector>
 
+#include "common/base/strings.h"
+
 namespace weir::service {
 namespace {
 
@@ -41,10 +43,7 @@ std::string SubjectOf(const SecurityReport& report) {
 
 template <class Names>
 std::string Enumerated(const Names& names, size_t named_max) {
-  std::string text;
-  for (const std::string& name : names | std::views::take(named_max)) {
-    text += (text.empty() ? "" : ", ") + name;
-  }
+  std::string text = Joined(names | std::views::take(named_max), ", ");
   if (names.size() > named_max)
     text += " and " + std::to_string(names.size() - named_max) + " more";
   return text;

@@ -13,6 +13,7 @@
 
 #include "common/base/concat.h"
 #include "common/base/planted_bug.h"
+#include "common/base/strings.h"
 #include "common/metadata/topic_config.h"
 #include "controller/service/report_entries.h"
 
@@ -62,10 +63,7 @@ void AddStall(int32_t leader, StallCause cause, const Stall& stall, Findings& fi
   message << "node " << leader
           << (cause == StallCause::kNotServing ? " has not begun to serve as the leader of"
                                                : " has committed no record of");
-  const char* separator = " ";
-  for (const auto& partition : stall.partitions | std::views::take(kStalledNamedMax)) {
-    message << std::exchange(separator, ", ") << partition;
-  }
+  message << " " << Joined(stall.partitions | std::views::take(kStalledNamedMax), ", ");
   if (stall.partitions.size() > kStalledNamedMax) message << " and others";
   message << " for several seconds, so ";
   if (cause == StallCause::kNotServing) {

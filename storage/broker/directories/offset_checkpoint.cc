@@ -6,19 +6,12 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/strings.h"
+
 namespace weir::broker {
 namespace {
 
 constexpr std::string_view kVersion = "0";
-
-// The text up to the next `end`, which is taken with it; nothing where there is none.
-std::optional<std::string_view> Take(std::string_view& rest, char end) {
-  const size_t at = rest.find(end);
-  if (at == std::string_view::npos) return std::nullopt;
-  std::string_view taken = rest.substr(0, at);
-  rest.remove_prefix(at + 1);
-  return taken;
-}
 
 // A number that is not negative.
 template <class T>
@@ -30,8 +23,8 @@ std::optional<T> NumberOf(std::string_view text) {
 }
 
 std::optional<std::pair<PartitionId, Offset>> EntryOf(std::string_view line) {
-  auto name = Take(line, ' ');
-  auto index = Take(line, ' ');
+  auto name = TakeTerminated(line, ' ');
+  auto index = TakeTerminated(line, ' ');
   auto topic = name ? TopicId::Parse(std::string(*name)) : std::nullopt;
   auto number = index ? NumberOf<int32_t>(*index) : std::nullopt;
   auto offset = NumberOf<int64_t>(line);
@@ -55,13 +48,13 @@ std::string TextOf(const OffsetCheckpoint& checkpoint) {
 }
 
 Result<OffsetCheckpoint> CheckpointOf(std::string_view text) {
-  auto version = Take(text, '\n');
+  auto version = TakeTerminated(text, '\n');
   if (version != kVersion) return Corrupt("its version is not 0");
-  auto count = Take(text, '\n');
+  auto count = TakeTerminated(text, '\n');
   auto expected = count ? NumberOf<int64_t>(*count) : std::nullopt;
   if (!expected) return Corrupt("it does not say how many lines it has");
   OffsetCheckpoint checkpoint;
-  while (auto line = Take(text, '\n')) {
+  while (auto line = TakeTerminated(text, '\n')) {
     auto entry = EntryOf(*line);
     if (!entry) return Corrupt("\"" + std::string(*line) + "\" is no topic, partition and offset");
     checkpoint.insert(*entry);

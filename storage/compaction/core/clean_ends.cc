@@ -5,17 +5,10 @@
 #include <charconv>
 #include <concepts>
 
+#include "common/base/strings.h"
+
 namespace weir::compaction {
 namespace {
-
-// The next line is taken off the front of `text`, with its end, which must be there.
-std::optional<std::string_view> TakeLine(std::string_view& text) {
-  size_t end = text.find('\n');
-  if (end == std::string_view::npos) return std::nullopt;
-  std::string_view line = text.substr(0, end);
-  text.remove_prefix(end + 1);
-  return line;
-}
 
 template <std::integral T>
 std::optional<T> NumberIn(std::string_view word) {
@@ -48,13 +41,13 @@ std::string EncodeCleanEnds(const CleanEnds& ends) {
 }
 
 std::optional<CleanEnds> DecodeCleanEnds(std::string_view text) {
-  if (TakeLine(text) != "0") return std::nullopt;
-  auto size = TakeLine(text);
+  if (TakeTerminated(text, '\n') != "0") return std::nullopt;
+  auto size = TakeTerminated(text, '\n');
   auto count = size ? NumberIn<uint64_t>(*size) : std::nullopt;
   if (!count) return std::nullopt;
   CleanEnds ends;
   while (!text.empty()) {
-    auto line = TakeLine(text);
+    auto line = TakeTerminated(text, '\n');
     auto entry = line ? EntryIn(*line) : std::nullopt;
     if (!entry || !ends.insert(*entry).second) return std::nullopt;
   }

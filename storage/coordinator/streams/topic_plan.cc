@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/codec/crc32c.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_name.h"
@@ -33,10 +34,7 @@ std::unexpected<Status> Mispartitioned(std::string detail) {
 
 template <class Names>
 std::string Enumerated(const Names& names) {
-  std::string text;
-  for (const std::string& name : names | std::views::take(kNamesListedMax)) {
-    text += (text.empty() ? "" : ", ") + name;
-  }
+  std::string text = Joined(names | std::views::take(kNamesListedMax), ", ");
   if (names.size() <= kNamesListedMax) return text;
   return text + " and " + std::to_string(names.size() - kNamesListedMax) + " more";
 }

@@ -3,19 +3,17 @@
 
 #include <charconv>
 
+#include "common/base/strings.h"
+
 namespace weir::kafka::compiler {
 namespace {
 
 std::vector<std::string> WordsOf(std::string_view line) {
   std::vector<std::string> words;
-  while (true) {
-    size_t begin = line.find_first_not_of(' ');
-    if (begin == std::string_view::npos) return words;
-    line.remove_prefix(begin);
-    size_t end = std::min(line.find(' '), line.size());
-    words.emplace_back(line.substr(0, end));
-    line.remove_prefix(end);
+  for (std::string_view word : SplitAt(line, ' ')) {
+    if (!word.empty()) words.emplace_back(word);
   }
+  return words;
 }
 
 }  // namespace
@@ -28,9 +26,7 @@ std::unexpected<Error> FailAt(std::string_view path, size_t line, std::string wo
 Result<std::vector<Line>> LinesOf(std::string_view path, std::string_view text) {
   std::vector<Line> lines;
   for (size_t number = 1; !text.empty(); ++number) {
-    size_t end = std::min(text.find('\n'), text.size());
-    std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    std::string_view line = TakeField(text, '\n');
     line = line.substr(0, line.find('#'));
     if (line.contains('\t')) return FailAt(path, number, "a tab; blanks alone indent and part");
     size_t indent = line.find_first_not_of(' ');

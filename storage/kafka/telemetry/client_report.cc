@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "proto/otlp/metrics.pb.h"
 
 namespace weir::kafka {
@@ -28,9 +29,7 @@ std::string TakeAttribute(Attributes& attributes, const std::string& key) {
 }
 
 std::string JoinAttributes(const Attributes& attributes) {
-  std::string text;
-  for (const auto& [key, value] : attributes) text += (text.empty() ? "" : ",") + key + "=" + value;
-  return text;
+  return Joined(attributes, ",", [](const auto& each) { return each.first + "=" + each.second; });
 }
 
 bool HasPrefixIn(const std::set<std::string>& prefixes, const std::string& name) {

@@ -7,16 +7,15 @@
 #include <optional>
 #include <string_view>
 
+#include "common/base/strings.h"
+
 namespace weir::log {
 
 // The next line, without its end, and that end, are taken off the front of `text`; a last line
 // needs no end. Nothing where no text is left.
 inline std::optional<std::string_view> TakeLine(std::string_view& text) {
   if (text.empty()) return std::nullopt;
-  size_t end = text.find('\n');
-  std::string_view line = text.substr(0, end);
-  text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-  return line;
+  return TakeField(text, '\n');
 }
 
 // `word` as a number, and nothing else.

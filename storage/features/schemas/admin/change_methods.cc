@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/concat.h"
+#include "common/base/strings.h"
 #include "common/consent/plan.h"
 #include "storage/features/schemas/admin/schema_service.h"
 #include "storage/features/schemas/admin/steps.h"
@@ -35,9 +36,7 @@ Outcome<void> AuthorizeUpdate(const SubjectAccess& access,
 }
 
 std::string Listed(const google::protobuf::RepeatedField<int32_t>& numbers) {
-  std::string text;
-  for (const int32_t number : numbers) text += Concat(text.empty() ? "" : ",", number);
-  return text;
+  return Joined(numbers, ",", Concat<int32_t>);
 }
 
 Answer<v1::Effect> EffectOf(const v1::DeleteSchemasRequest& request, const Command& command,

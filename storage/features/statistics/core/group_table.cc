@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/api/caveats.h"
+#include "common/base/strings.h"
 #include "storage/coordinator/group/consumer_protocol.h"
 
 namespace weir::statistics {

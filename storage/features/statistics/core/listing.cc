@@ -5,6 +5,7 @@
 #include <string>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 
 namespace weir::statistics {
 namespace {
@@ -23,10 +24,6 @@ std::unexpected<Refusal> BadOrder(const ListRules& rules, std::string_view order
 
 bool ContainsIgnoringCase(std::string_view text, std::string_view part) {
   return part.empty() || !std::ranges::search(text, part, {}, Lower, Lower).empty();
-}
-
-bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
-  return std::ranges::equal(a, b, {}, Lower, Lower);
 }
 
 Answer<Paging> ParsePaging(const ListRules& rules, std::string_view order_by, int32_t skip,

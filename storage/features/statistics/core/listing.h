@@ -17,7 +17,6 @@ namespace weir::statistics {
 
 // Only ASCII letters match in either case.
 bool ContainsIgnoringCase(std::string_view text, std::string_view part);
-bool EqualsIgnoringCase(std::string_view a, std::string_view b);
 
 // The `order_by`, `skip` and `page_size` of a request, validated.
 struct Paging {

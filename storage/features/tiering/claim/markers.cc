@@ -6,19 +6,13 @@
 #include <ranges>
 
 #include "common/base/planted_bug.h"
+#include "common/base/strings.h"
 
 namespace weir::tier {
 namespace {
 
 constexpr size_t kRestoreCountDigits = 10;
 constexpr std::string_view kCandidateInfix = ".candidate.";
-
-// Ids may contain '-' and '_', so a '.' separates the fields.
-std::string_view TakeOwnerField(std::string_view& rest) {
-  const std::string_view field = rest.substr(0, rest.find('.'));
-  rest.remove_prefix(std::min(rest.size(), field.size() + 1));
-  return field;
-}
 
 template <class T>
 T LeadingNumber(std::string_view text) {
@@ -53,11 +47,12 @@ std::string OwnerKey(const OwnerCandidate& candidate) {
 void Owners::Add(std::string_view key) {
   if (!key.starts_with(kOwnersFolder)) return;
   std::string_view rest = key.substr(kOwnersFolder.size());
-  const auto count = LeadingNumber<int32_t>(TakeOwnerField(rest));
-  const auto origin = ClusterId::Parse(TakeOwnerField(rest));
-  const auto cluster = ClusterId::Parse(TakeOwnerField(rest));
+  // Ids may contain '-' and '_', so a '.' separates the fields.
+  const auto count = LeadingNumber<int32_t>(TakeField(rest, '.'));
+  const auto origin = ClusterId::Parse(TakeField(rest, '.'));
+  const auto cluster = ClusterId::Parse(TakeField(rest, '.'));
   if (count < 0 || !origin || !cluster) return;
-  TakeOwnerField(rest);
+  TakeField(rest, '.');
   const OwnerCandidate candidate{{count, *origin, *cluster}, LeadingNumber<uint64_t>(rest)};
   // Formatting the key again rejects every other spelling.
   if (key == OwnerKey(candidate.marker)) markers.push_back(candidate.marker);

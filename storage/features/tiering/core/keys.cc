@@ -5,6 +5,8 @@
 #include <array>
 #include <charconv>
 
+#include "common/base/strings.h"
+
 namespace weir::tier {
 namespace {
 
@@ -22,13 +24,6 @@ std::string Padded(uint64_t value, size_t width, int base) {
 std::string IdText(const ObjectId& id) {
   return std::to_string(id.serial.epoch.value()) + "-" + std::to_string(id.serial.sequence) + "-" +
          Padded(id.nonce, 16, 16);
-}
-
-// Removes the text up to and including the next `separator` from `rest`, or all of it.
-std::string_view TakeField(std::string_view& rest, char separator) {
-  const std::string_view field = rest.substr(0, rest.find(separator));
-  rest.remove_prefix(std::min(rest.size(), field.size() + 1));
-  return field;
 }
 
 // Lenient, because ParseKey compares the key with the one that it would write.

@@ -2,10 +2,10 @@
 #include "storage/features/tiering/stored_backup/topic_restore_marker.h"
 
 #include <optional>
-#include <ranges>
 #include <string_view>
 
 #include "common/base/concat.h"
+#include "common/base/strings.h"
 #include "common/metadata/config_definition.h"
 #include "storage/features/tiering/tasks/object_requests.h"
 
@@ -20,8 +20,7 @@ std::string TopicRestoresFolder(const ClusterId& origin) {
 }
 
 std::optional<TopicRestoreMarker> ParseMarker(std::string_view text) {
-  std::vector<std::string_view> fields;
-  for (const auto field : std::views::split(text, '/')) fields.emplace_back(field);
+  const std::vector<std::string_view> fields = SplitAt(text, '/');
   if (fields.size() != 5) return std::nullopt;
   const auto copy = TopicId::Parse(fields[0]);
   const auto source = TopicId::Parse(fields[1]);

@@ -2,21 +2,18 @@
 #include "storage/kafka/schema/list_groups.h"
 
 #include <algorithm>
-#include <cctype>
 #include <memory>
 #include <string_view>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "storage/kafka/requests/coordinating.h"
 
 namespace weir::kafka {
 namespace {
 
 bool Passes(const std::vector<std::string_view>& filter, std::string_view word) {
-  auto lower = [](unsigned char c) { return std::tolower(c); };
-  auto is_it = [&](std::string_view each) {
-    return std::ranges::equal(each, word, {}, lower, lower);
-  };
+  auto is_it = [&](std::string_view each) { return EqualsIgnoringCase(each, word); };
   return filter.empty() || std::ranges::any_of(filter, is_it);
 }
 

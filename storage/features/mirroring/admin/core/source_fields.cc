@@ -21,17 +21,10 @@ constexpr size_t kAddressBytesMax = 300;
 constexpr size_t kUrlBytesMax = 2000;
 constexpr size_t kCertificatesBytesMax = 64 << 10;
 constexpr size_t kPrivateKeyBytesMax = 16 << 10;
-constexpr std::string_view kBlanks = " \t\r\n";
 constexpr std::string_view kAddressSeparators = " \t\r\n,;\"'";
 
 std::unexpected<Refusal> InvalidField(std::string_view field, const std::string& rule) {
   return Refuse(ErrorCode::kInvalidRequest, std::string(field) + " " + rule);
-}
-
-std::string Trimmed(std::string_view text) {
-  const size_t first = text.find_first_not_of(kBlanks);
-  if (first == text.npos) return "";
-  return std::string(text.substr(first, text.find_last_not_of(kBlanks) + 1 - first));
 }
 
 void AddWords(std::string_view text, std::vector<std::string>& words) {
