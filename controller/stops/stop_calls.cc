@@ -70,8 +70,6 @@ void StopCalls::Ask() {
   AskToStopRequest request;
   request.set_directory_id(self_.ToBytes());
   auto heard = [this](const host::CallStatus& status, const Bytes& bytes) {
-    // An older version holds nobody.
-    if (status.code == host::StatusCode::kUnimplemented) return Answered("");
     AskToStopResponse response;
     if (!status.ok() || !edge::Decode(bytes, &response)) return AskLater();
     Answered(response.why_not());

@@ -42,8 +42,8 @@ struct ControllerCalls::Forwarded : std::enable_shared_from_this<Forwarded> {
     if (to.empty()) return TryLater({});
     if (envelope.empty()) return SendPlain(to);
     host.network.Call(to, node::v1::Forwarding::kForward, envelope, Timeout(),
-                      [self = shared_from_this(), to](CallStatus status, const Bytes& response) {
-                        self->EnvelopeAnswered(to, std::move(status), response);
+                      [self = shared_from_this()](CallStatus status, const Bytes& response) {
+                        self->EnvelopeAnswered(std::move(status), response);
                       });
   }
 
@@ -59,12 +59,7 @@ struct ControllerCalls::Forwarded : std::enable_shared_from_this<Forwarded> {
                       });
   }
 
-  void EnvelopeAnswered(const Endpoint& from, CallStatus status, const Bytes& bytes) {
-    // An older controller knows neither envelopes nor ACLs. A newer one gives a reason where it
-    // lacks the enclosed method.
-    if (status.code == StatusCode::kUnimplemented && edge::ReasonOf(status).reason.empty()) {
-      return SendPlain(from);
-    }
+  void EnvelopeAnswered(CallStatus status, const Bytes& bytes) {
     if (!status.ok()) return Answered(std::move(status), {});
     auto response = access::DecodeForwardResponse(bytes);
     if (response) return Answered(std::move(status), *std::move(response));

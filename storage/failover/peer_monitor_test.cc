@@ -177,23 +177,5 @@ TEST_F(PeerMonitorTest, IgnoresAnotherNodeAtThePeersAddress) {
   EXPECT_EQ(heartbeats_, 0);
 }
 
-TEST_F(PeerMonitorTest, CallsAnOlderVersionOncePerEpoch) {
-  int calls = 0;
-  const host::StreamMethod unimplemented = [&calls](const host::Caller& caller,
-                                                    const std::shared_ptr<host::Stream>& stream) {
-    ++calls;
-    stream->Finish({host::StatusCode::kUnimplemented, "there is no such method", ""});
-    return std::get<host::StreamMethod>(WatchMethods(kPeer).at(node::v1::Replication::kWatch.name))(
-        caller, stream);
-  };
-  StartPeer({{node::v1::Replication::kWatch.name, unimplemented}});
-  world_.RunFor(seconds(10));
-  EXPECT_EQ(calls, 1);
-  EXPECT_TRUE(IsReleasedAtOnce());
-  SetPeer(NodeState::kActive, kPeerEpoch + 1);
-  world_.RunFor(seconds(10));
-  EXPECT_EQ(calls, 2);
-}
-
 }  // namespace
 }  // namespace weir::failover

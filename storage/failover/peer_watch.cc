@@ -109,8 +109,7 @@ void PeerWatch::OnEnd(const host::CallStatus& status) {
     crash_report_expiry_ = now + kCrashReportMax;
     SuspectFor(kSuspicionMax);
   }
-  // An older version lacks the method. Its upgrade changes its epoch, which starts a new watch.
-  if (status.code != host::StatusCode::kUnimplemented) connect_timer_.Set(now + backoff_);
+  connect_timer_.Set(now + backoff_);
   backoff_ = std::min(2 * backoff_, kReconnectBackoffMax);
   const bool was_refused = std::exchange(is_refused_, host::IsConnectionRefused(status));
   const bool is_crash = !was_refused && has_crashed();

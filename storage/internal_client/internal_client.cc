@@ -26,9 +26,6 @@ Refusal FailureAt(NodeId leader, const host::CallStatus& status) {
   Refusal refusal = edge::ToRefusal(status);
   if (!edge::ReasonOf(status).reason.empty()) return refusal;
   const std::string node = "the partition's leader, node " + std::to_string(leader.value());
-  if (status.code == host::StatusCode::kUnimplemented) {
-    return {ErrorCode::kUnsupportedVersion, node + ", runs an older version; finish the upgrade"};
-  }
   return {refusal.code, node + ", did not respond"};
 }
 

@@ -3,7 +3,6 @@
 // strand.
 #pragma once
 
-#include <string>
 #include <utility>
 
 #include "common/edge/methods.h"
@@ -16,13 +15,7 @@ namespace weir::storage {
 
 template <class Response>
 Answer<Response> ControllerResponseOf(const host::CallStatus& status, const Pieces& bytes) {
-  const std::string reason = edge::ReasonOf(status).reason;
-  if (status.code == host::StatusCode::kUnimplemented && reason.empty()) {
-    return Refuse(ErrorCode::kUnsupportedVersion,
-                  "the active controller runs a version without this feature; upgrade all "
-                  "processes, then run weir cluster upgrade");
-  }
-  if (reason == "NOT_ACTIVE_CONTROLLER") {
+  if (edge::ReasonOf(status).reason == "NOT_ACTIVE_CONTROLLER") {
     return Refuse(ErrorCode::kNotController, status.message);
   }
   if (!status.ok()) return std::unexpected(edge::ToRefusal(status));

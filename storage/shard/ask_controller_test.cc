@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/shard/ask_controller.h"
 
-#include <gmock/gmock.h>
+#include <gtest/gtest.h>
 
 namespace weir::storage {
 namespace {
@@ -11,12 +11,8 @@ std::string MessageOf(const host::CallStatus& status) {
 }
 
 TEST(AskController, KeepsTheControllersReasonForAnUnsupportedRequest) {
-  const Refusal refusal{ErrorCode::kUnsupportedVersion, "tiered storage needs level 5"};
+  const Refusal refusal{ErrorCode::kUnsupportedVersion, "that needs a higher level"};
   EXPECT_EQ(MessageOf(edge::ToStatus(refusal)), refusal.message);
-}
-
-TEST(AskController, SaysToUpgradeAControllerThatLacksTheMethod) {
-  EXPECT_THAT(MessageOf({host::StatusCode::kUnimplemented}), testing::HasSubstr("upgrade all"));
 }
 
 }  // namespace

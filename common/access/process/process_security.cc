@@ -184,8 +184,7 @@ void ProcessSecurity::Report() {
   const bool is_known = active == reported_to_ && report == reported_;
   if (active.empty() || (is_known && host_.clock.Now() < repeat_at_)) return ReportLater();
   auto sent = [this, active, report](const host::CallStatus& status, const Bytes&) {
-    // An older controller does not have the method.
-    if (status.ok() || status.code == host::StatusCode::kUnimplemented) {
+    if (status.ok()) {
       reported_ = report;
       reported_to_ = active;
       repeat_at_ = host_.clock.Now() + kReportRepeatInterval;

@@ -143,7 +143,6 @@ TEST_F(ProcessAccess, AnEnvelopeHoldsOnlyAnAdminCallAndComesOnlyFromANode) {
       Forward(EnvelopeOf(admin, "/weir.node.v1.DelegationTokens/CreateToken", "")).is_denied());
   for (const char* method :
        {node::v1::Forwarding::kForward.name, "/weir.raft.v1.Birth/Found", "/nothing"}) {
-    // With a reason, so that a node does not take it for the answer of an older controller.
     EXPECT_EQ(Forward(EnvelopeOf(admin, method, "")).reason(), "UNSUPPORTED_VERSION") << method;
   }
   EXPECT_EQ(Forward("\xff").reason(), "INVALID_REQUEST");
@@ -227,19 +226,6 @@ TEST_F(ProcessAccess, WithoutMetadataOnlySuperUsersAndRecoveryAreServed) {
   EXPECT_EQ(Call("alice", kClientPort, fetch, request).reason(), "BROKER_NOT_AVAILABLE");
   EXPECT_TRUE(Call(kAdmin, kClientPort, kTestify, "").status.ok());
   EXPECT_TRUE(Call("as-controller-3", kClientPort, kTestify, "").status.ok());
-}
-
-class OlderControllers : public SecuredPortsTest {
- protected:
-  OlderControllers() : SecuredPortsTest(security::Settings()) {
-    missing_at_controllers_ = {node::v1::Forwarding::kForward.name};
-  }
-};
-
-TEST_F(OlderControllers, GetThePlainCall) {
-  ASSERT_FALSE(served_.at(ControllerPort()).contains(node::v1::Forwarding::kForward.name));
-  const auto response = CallAdmin("anonymous", "Topics/GetTopic", "name: 'topics/orders'");
-  EXPECT_EQ(response.As<admin::v1::GetTopicResponse>().topic().name(), "topics/orders");
 }
 
 security::Settings MigrationSettings(security::AuthorizationMode mode) {

@@ -103,10 +103,7 @@ host::Host SecuredPortsTest::Place(const std::string& name, host::Host host, hos
   introspection = std::make_unique<telemetry::Introspection>(std::vector{host},
                                                              telemetry::Introspection::Config());
   methods = introspection->Methods();
-  auto observe = [this, name](const host::Endpoint& at, host::Methods& served) {
-    std::erase_if(served, [&](const auto& each) {
-      return name.starts_with("controller") && missing_at_controllers_.contains(each.first);
-    });
+  auto observe = [this](const host::Endpoint& at, host::Methods& served) {
     for (const auto& [path, method] : served) {
       served_[at][path] = std::holds_alternative<host::StreamMethod>(method);
     }

@@ -90,8 +90,6 @@ class SecuredPortsTest : public testing::Test {
   host::Endpoint ControllerPort();
   host::Endpoint LeaderOf(const std::string& topic);
 
-  // Controllers that start later do not serve these, as those of an earlier version.
-  std::set<std::string> missing_at_controllers_;
   Served served_;
   cluster::RecordedAudit audit_;
   std::map<std::string, std::unique_ptr<telemetry::Introspection>> introspections_;
