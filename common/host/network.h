@@ -111,8 +111,8 @@ class Network {
   virtual std::shared_ptr<Stream> Open(const Endpoint& to, const std::string& method,
                                        std::shared_ptr<StreamEvents> events) = 0;
 
-  // The same between processes of Weir, and right over TCP where both can: for streams that carry
-  // much, or whose messages are waited for.
+  // The same between processes of Weir, on their internal ports, and right over TCP: for streams
+  // that carry much, or whose messages are waited for.
   virtual std::shared_ptr<Stream> OpenDirect(const Endpoint& to, const std::string& method,
                                              std::shared_ptr<StreamEvents> events) {
     return Open(to, method, std::move(events));

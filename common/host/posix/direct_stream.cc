@@ -39,8 +39,6 @@ constexpr int32_t kOpeningBytesMax = 16 << 10;
 // Handed to the kernel at a time: what is beyond it can still be dropped.
 constexpr size_t kWrittenAtOnce = 256 << 10;
 constexpr size_t kReadAtOnce = 64 << 10;
-// Then it may be another process there, of a newer version.
-constexpr Duration kForeignFor = std::chrono::minutes(1);
 
 Bytes HeadOf(Kind kind, size_t size) {
   std::string head(4 + kKindBytes, '\0');
@@ -129,8 +127,6 @@ class DirectStream final : public MessageStream,
     if (!how && caller_.is_encrypted && IsTlsFailure(how.error())) {
       LogConnectionFailure((methods_ ? "from " : "to ") + caller_.address, why);
     }
-    // An older server hangs up on what it does not know.
-    if (how || how.error().kind == Error::Kind::kIo) SuspectForeign();
     EndWith({methods_ ? StatusCode::kCancelled : StatusCode::kUnavailable, why, ""});
     socket_ = nullptr;
   }
@@ -216,17 +212,11 @@ class DirectStream final : public MessageStream,
     std::array<char, sizeof(DirectStreams::kGreeting)> bytes;
     const size_t size = socket_->Read({bytes.data(), lacking.size()});
     if (!lacking.starts_with(std::string_view(bytes.data(), size))) {
-      SuspectForeign();
       Break("it speaks something else");
       return false;
     }
     greeted_ += size;
     return size == lacking.size();
-  }
-  void SuspectForeign() {
-    if (methods_ != nullptr || greeted_ == std::string_view(DirectStreams::kGreeting).size())
-      return;
-    common_->foreign[caller_.address] = SystemClock().Now() + kForeignFor;
   }
   void Break(const std::string& why) {
     LOG(WARNING) << "a stream with " << caller_.address << " is ended: " << why;
@@ -333,11 +323,6 @@ DirectStreams::DirectStreams(EventLoop& loop, PosixSockets& sockets, PosixTls* t
           Common{loop, std::move(mailbox), std::move(client_id), keepalive})) {}
 
 DirectStreams::~DirectStreams() = default;
-
-bool DirectStreams::IsForeign(const Endpoint& to) const {
-  auto known = common_->foreign.find(to);
-  return known != common_->foreign.end() && known->second > SystemClock().Now();
-}
 
 std::shared_ptr<Stream> DirectStreams::Open(const Endpoint& to, const std::string& method,
                                             std::shared_ptr<StreamEvents> events) {

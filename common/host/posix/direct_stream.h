@@ -6,7 +6,6 @@
 // One strand only.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <string>
 #include <unordered_set>
@@ -34,9 +33,6 @@ class DirectStreams {
   DirectStreams(const DirectStreams&) = delete;
   DirectStreams& operator=(const DirectStreams&) = delete;
 
-  // Whether it is known that who listens there speaks gRPC alone. The first stream there ends with
-  // kUnavailable, and tells.
-  bool IsForeign(const Endpoint& to) const;
   std::shared_ptr<Stream> Open(const Endpoint& to, const std::string& method,
                                std::shared_ptr<StreamEvents> events);
   // `methods` outlive it.
@@ -54,8 +50,6 @@ class DirectStreams {
     std::string client_id;
     Keepalive keepalive;
     std::unordered_set<DirectStream*> streams = {};
-    // Who speaks gRPC alone, and until when that is believed.
-    std::map<Endpoint, Instant> foreign = {};
   };
 
  private:

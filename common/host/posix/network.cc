@@ -87,7 +87,7 @@ std::shared_ptr<Stream> GrpcNetwork::Open(const Endpoint& to, const std::string&
 std::shared_ptr<Stream> GrpcNetwork::OpenDirect(const Endpoint& to, const std::string& method,
                                                 std::shared_ptr<StreamEvents> events) {
   // A direct stream has no headers.
-  if (sends_authorization_ || direct_.IsForeign(to)) return Open(to, method, std::move(events));
+  if (sends_authorization_) return Open(to, method, std::move(events));
   return direct_.Open(to, method, std::move(events));
 }
 

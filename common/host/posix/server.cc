@@ -33,7 +33,6 @@ constexpr size_t kMemoryMax = 1 << 30;
 // Calls that may arrive before one of them was taken.
 constexpr int kArrivals = 8;
 constexpr char kHealthService[] = "/grpc.health.v1.Health/";
-// The client falls back to gRPC.
 constexpr char kDirectStreamRefused[] =
     "this port requires a login, and a direct stream has no headers to carry one";
 
@@ -209,7 +208,7 @@ void Server::TakeSecured(std::shared_ptr<TlsSocket> socket, const Endpoint& peer
   Caller caller{.address = peer, .is_encrypted = true, .certificate = socket->peer_certificate()};
   if (socket->protocol() == kDirectProtocol) {
     if (gate_) return LogConnectionFailure("from " + peer, kDirectStreamRefused);
-    // Nothing would limit such connections. The client falls back to gRPC.
+    // Nothing would limit such connections.
     if (!caller.certificate && calls_->wiring.security.port == PosixTls::Port::kClient) return;
     return calls_->wiring.direct->Serve(std::move(socket), std::move(caller), methods_);
   }

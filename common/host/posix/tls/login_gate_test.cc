@@ -236,15 +236,13 @@ TEST_P(LoginGateTest, LimitsHealthChecksUnderWayUntilALogin) {
   EXPECT_TRUE(std::ranges::none_of(of_client, [](auto& each) { return each->end.has_value(); }));
 }
 
-TEST_P(LoginGateTest, RefusesDirectStreamsAndTheClientFallsBackToGrpc) {
+TEST_P(LoginGateTest, RefusesDirectStreams) {
   const Endpoint at = StartServer();
   Process& client = GetParam() ? StartClient(authority_.User("alice")) : Start();
-  for (const StatusCode code : {StatusCode::kUnavailable, StatusCode::kUnauthenticated}) {
-    const auto heard = std::make_shared<HeardStream>();
-    const auto stream = client.network.OpenDirect(at, kAppendStream, heard);
-    RunUntil([&] { return heard->end.has_value(); });
-    EXPECT_EQ(heard->end, code);
-  }
+  const auto heard = std::make_shared<HeardStream>();
+  const auto stream = client.network.OpenDirect(at, kAppendStream, heard);
+  RunUntil([&] { return heard->end.has_value(); });
+  EXPECT_EQ(heard->end, StatusCode::kUnavailable);
 }
 
 TEST_P(LoginGateTest, ClientsThatHaveLoggedInGetAQuarterOfTheDescriptors) {
