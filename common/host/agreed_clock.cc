@@ -9,9 +9,8 @@
 namespace weir::host {
 
 void AgreedClock::Learn(const ClusterTime& told) {
-  is_compared_ = told.is_compared;
   is_agreed_ = told.agreed.has_value();
-  if (is_agreed_ || !is_compared_) last_ = told.agreed;
+  if (is_agreed_) last_ = told.agreed;
 }
 
 WallTime AgreedClock::WallNow() const {
@@ -22,7 +21,7 @@ WallTime AgreedClock::WallNow() const {
 
 std::optional<WallTime> AgreedClock::AgreedNow() const {
   const WallTime own = own_.WallNow();
-  if (!is_compared_ || PLANTED_BUG("clock: one decides alone")) return own;
+  if (PLANTED_BUG("clock: one decides alone")) return own;
   const auto agreed = Carried();
   if (!is_agreed_ || IsOff(own, *agreed)) return std::nullopt;
   // Nothing goes before both say that it is time.

@@ -20,8 +20,6 @@ struct ClusterTime {
     // Clocks that are further apart do not show the same time.
     Duration bound{};
   };
-  // Nobody compares clocks, as in older versions: this one is believed.
-  bool is_compared = true;
   // Nothing: too few clocks agree, or nobody has said so yet.
   std::optional<Agreed> agreed;
 };
@@ -49,7 +47,6 @@ class AgreedClock final : public Clock {
   bool IsOff(WallTime own, WallTime agreed) const;
 
   const Clock& own_;
-  bool is_compared_ = true;
   // `last_` still holds.
   bool is_agreed_ = false;
   std::optional<ClusterTime::Agreed> last_;

@@ -43,12 +43,6 @@ TEST_F(AgreedClockTest, KnowsNoAgreedTimeBeforeItIsTold) {
   EXPECT_EQ(clock.Now(), own.now);
 }
 
-TEST_F(AgreedClockTest, IsBelievedWhereNobodyCompares) {
-  clock.Learn({.is_compared = false});
-  EXPECT_EQ(clock.AgreedNow(), own.wall);
-  EXPECT_EQ(clock.WallNow(), own.wall);
-}
-
 TEST_F(AgreedClockTest, SaysTheEarlierOfTwoTimesThatAgree) {
   Agree(-500);
   own.Pass(seconds(10));
@@ -96,8 +90,6 @@ TEST_F(AgreedClockTest, StampsOnByWhatWasAgreedOnLast) {
   clock.Learn({});
   own.Pass(seconds(2));
   EXPECT_EQ(clock.WallNow(), WallTime{own.wall.ms + kTenDaysMs});
-  clock.Learn({.is_compared = false, .agreed = {}});
-  EXPECT_EQ(clock.WallNow(), own.wall);
 }
 
 }  // namespace

@@ -42,11 +42,7 @@ void Clocks::Heard(NodeId node, std::optional<int64_t> ahead_ms) {
   // What no clock shows would overflow what is made of it.
   constexpr int64_t kAheadMax = int64_t{1} << 60;
   if (ahead_ms) ahead_ms = std::clamp(*ahead_ms, -kAheadMax, kAheadMax);
-  readings_[node] = {true, ahead_ms};
-}
-
-void Clocks::HeardNothing(NodeId node) {
-  readings_.try_emplace(node, Reading{false, std::nullopt});
+  readings_[node] = ahead_ms;
 }
 
 Clocks::Comparison Clocks::Compare(const metadata::Image& image, Instant now, WallTime wall) const {
@@ -55,11 +51,10 @@ Clocks::Comparison Clocks::Compare(const metadata::Image& image, Instant now, Wa
   size_t silent = 0;
   for (const auto& [id, node] : image.nodes) {
     auto reading = readings_.find(id);
-    if (reading != readings_.end() && reading->second.ahead_ms) {
-      aheads.push_back(*reading->second.ahead_ms);
-    } else if (reading != readings_.end()) {
-      if (reading->second.is_compared) ++silent;
-    } else if (node.state != metadata::NodeState::kFenced || now < begun_ + kPatience) {
+    const bool is_heard = reading != readings_.end();
+    if (is_heard && reading->second) {
+      aheads.push_back(*reading->second);
+    } else if (is_heard || node.state != metadata::NodeState::kFenced || now < begun_ + kPatience) {
       ++silent;
     }
   }
@@ -73,8 +68,8 @@ Clocks::Comparison Clocks::Compare(const metadata::Image& image, Instant now, Wa
   found.is_known = found.agreed_ahead_ms || silent == 0;
   found.differ = found.is_known && IsOff(found.own_ahead_ms);
   for (const auto& [id, reading] : readings_) {
-    if (!reading.ahead_ms) continue;
-    const int64_t ahead = *reading.ahead_ms - right;
+    if (!reading) continue;
+    const int64_t ahead = *reading - right;
     found.nodes_ahead_ms[id] = ahead;
     found.differ = found.differ || (found.is_known && IsOff(ahead));
   }

@@ -48,8 +48,6 @@ class Clocks {
   // A node speaks that compares its clock, which is so far ahead of the count; nothing: it does not
   // know yet.
   void Heard(NodeId node, std::optional<int64_t> ahead_ms);
-  // One that does not, as in older versions: nobody waits for its clock.
-  void HeardNothing(NodeId node);
   void Gone(NodeId node) { readings_.erase(node); }
 
   // `wall`: what this controller's clock shows.
@@ -58,14 +56,10 @@ class Clocks {
   static bool IsOff(int64_t ahead_ms);
 
  private:
-  struct Reading {
-    bool is_compared = true;
-    std::optional<int64_t> ahead_ms;
-  };
-
   Instant begun_;
   WallTime begun_wall_;
-  std::map<NodeId, Reading> readings_;
+  // How far each clock is ahead of the count, if its node knows that yet.
+  std::map<NodeId, std::optional<int64_t>> readings_;
 };
 
 }  // namespace weir::decide

@@ -111,17 +111,6 @@ TEST_F(ClocksTest, WaitForFencedNodesOnlyAtFirst) {
   EXPECT_EQ(Compare(0, kSettled).agreed_ahead_ms, 0);
 }
 
-TEST_F(ClocksTest, DoNotWaitForNodesThatCompareNothing) {
-  Nodes({kActive, kActive, kActive});
-  Hear({0});
-  clocks.HeardNothing(NodeId(2));
-  clocks.HeardNothing(NodeId(3));
-  EXPECT_EQ(Compare().agreed_ahead_ms, 0);
-  // One that compares says so once, and not with all that it says.
-  clocks.HeardNothing(NodeId(1));
-  EXPECT_EQ(Compare().nodes_ahead_ms.size(), 1u);
-}
-
 TEST_F(ClocksTest, TakeWhatNoClockShows) {
   Nodes({kActive, kActive, kActive});
   Hear({INT64_MAX, INT64_MIN, 0});

@@ -21,7 +21,7 @@ void ClockWatch::Begin() {
 
 void ClockWatch::Answer(NodeId node, const node::v1::Heartbeat& heartbeat,
                         node::v1::CommittedEntries* sent) {
-  if (!heartbeat.has_clock()) return clocks_.HeardNothing(node);
+  if (!heartbeat.has_clock()) return;
   const node::v1::ClockQuestion& question = heartbeat.clock();
   clocks_.Heard(node, question.has_ahead_ms() ? std::optional(question.ahead_ms()) : std::nullopt);
   const decide::Clocks::Comparison& known = Known();

@@ -22,18 +22,15 @@ constexpr int64_t kBoundMostMs = 24 * 60 * 60 * 1000;
 
 }  // namespace
 
-host::ClusterTime ClockComparison::Begin(bool is_answered) {
-  is_answered_ = is_answered;
+void ClockComparison::Begin() {
   asked_.reset();
   ahead_ms_.reset();
   next_ = clock_.Now();
-  if (!known_.agreed) known_.is_compared = is_answered;
-  return known_;
 }
 
 void ClockComparison::Ask(node::v1::Heartbeat* heartbeat) {
   const Instant now = clock_.Now();
-  if (!is_answered_ || asked_ || now < next_) return;
+  if (asked_ || now < next_) return;
   asked_ = now;
   node::v1::ClockQuestion* question = heartbeat->mutable_clock();
   if (ahead_ms_) question->set_ahead_ms(*ahead_ms_);

@@ -14,10 +14,8 @@ class ClockComparison {
  public:
   explicit ClockComparison(const host::Clock& clock) : clock_(clock) {}
 
-  // A session is open, with a controller that answers questions or, of an older version, none. What
-  // was agreed on last holds until one says something else: else a clock that is known to be wrong
-  // would be believed again. Without that, this one is believed where nobody compares.
-  host::ClusterTime Begin(bool is_answered);
+  // A session is open. What was agreed on last holds until its controller says something else.
+  void Begin();
 
   // Puts the question into the heartbeat, where it is time for one.
   void Ask(node::v1::Heartbeat* heartbeat);
@@ -30,7 +28,6 @@ class ClockComparison {
 
   const host::Clock& clock_;
   host::ClusterTime known_;
-  bool is_answered_ = false;
   // When the question was sent that is not answered yet.
   std::optional<Instant> asked_;
   Instant next_;

@@ -45,7 +45,7 @@ class ClockComparisonTest : public testing::Test {
 };
 
 TEST_F(ClockComparisonTest, SaysHowFarAheadItIsOnceItWasAnswered) {
-  EXPECT_TRUE(clocks.Begin(true).is_compared);
+  clocks.Begin();
   auto first = Asked();
   ASSERT_TRUE(first);
   EXPECT_FALSE(first->has_ahead_ms());
@@ -54,7 +54,6 @@ TEST_F(ClockComparisonTest, SaysHowFarAheadItIsOnceItWasAnswered) {
   // It was 1000 ms earlier there, half of the way ago.
   auto known = clocks.Answered(Answer(kWallMs + 100 - 1000, std::nullopt));
   ASSERT_TRUE(known);
-  EXPECT_TRUE(known->is_compared);
   EXPECT_FALSE(known->agreed);
   auto second = Asked();
   ASSERT_TRUE(second) << "at once, while nothing is agreed on";
@@ -62,7 +61,7 @@ TEST_F(ClockComparisonTest, SaysHowFarAheadItIsOnceItWasAnswered) {
 }
 
 TEST_F(ClockComparisonTest, KnowsWhatIsAgreedOn) {
-  clocks.Begin(true);
+  clocks.Begin();
   ASSERT_TRUE(Asked());
   clock.Pass(milliseconds(20));
   auto known = clocks.Answered(Answer(5'000'000, 700));
@@ -73,13 +72,12 @@ TEST_F(ClockComparisonTest, KnowsWhatIsAgreedOn) {
   EXPECT_FALSE(Asked());
   clock.Pass(seconds(1));
   EXPECT_TRUE(Asked());
-  // The next session begins with that.
-  EXPECT_TRUE(clocks.Begin(true).agreed);
+  clocks.Begin();
   EXPECT_FALSE(Asked()->has_ahead_ms()) << "another controller counts otherwise";
 }
 
 TEST_F(ClockComparisonTest, TakesNoAnswerThatCameLateOrUnasked) {
-  clocks.Begin(true);
+  clocks.Begin();
   EXPECT_FALSE(clocks.Answered(Answer(kWallMs, 0)));
   ASSERT_TRUE(Asked());
   clock.Pass(seconds(6));
@@ -87,30 +85,8 @@ TEST_F(ClockComparisonTest, TakesNoAnswerThatCameLateOrUnasked) {
   EXPECT_TRUE(Asked());
 }
 
-TEST_F(ClockComparisonTest, AsksNothingOfAnOlderController) {
-  auto own = clocks.Begin(false);
-  EXPECT_FALSE(own.is_compared);
-  EXPECT_FALSE(own.agreed);
-  EXPECT_FALSE(Asked());
-  own = clocks.Begin(true);
-  EXPECT_TRUE(own.is_compared);
-  EXPECT_FALSE(own.agreed) << "as one that has just started";
-}
-
-// Half of the controllers are upgraded, and one of the others takes over.
-TEST_F(ClockComparisonTest, HoldsToWhatWasAgreedOnWithAnOlderController) {
-  clocks.Begin(true);
-  ASSERT_TRUE(Asked());
-  ASSERT_TRUE(clocks.Answered(Answer(kWallMs, 0))->agreed);
-  const host::ClusterTime held = clocks.Begin(false);
-  EXPECT_TRUE(held.is_compared);
-  EXPECT_TRUE(held.agreed);
-  clock.Pass(seconds(5));
-  EXPECT_FALSE(Asked());
-}
-
 TEST_F(ClockComparisonTest, OutlivesWhatNoClockShows) {
-  clocks.Begin(true);
+  clocks.Begin();
   for (int64_t odd : {INT64_MIN, INT64_MAX}) {
     ASSERT_TRUE(Asked());
     EXPECT_TRUE(clocks.Answered(Answer(odd, odd)));

@@ -429,7 +429,7 @@ void Session::State::Registered(const node::v1::Registered& registered) {
   // The metadata that it has missed comes next.
   ReportCutOffAfter(lease_ / kSilencesPerLease, false);
   events_->OnRegistered(epoch_);
-  events_->OnClusterTime(clocks_.Begin(registered.compares_clocks()));
+  clocks_.Begin();
   SendHeartbeat();
   if (departure_) departure_->Ask();
 }

@@ -19,7 +19,7 @@ class RemoteCompactionTest : public BucketTest, private RemoteLogWriter {
   static constexpr Duration kPause = std::chrono::seconds(1);
 
   RemoteCompactionTest() {
-    clock_.Learn({.is_compared = false, .agreed = std::nullopt});
+    clock_.Learn({host::ClusterTime::Agreed{host_.clock.Now(), host_.clock.WallNow(), kPause}});
     led_->config.delete_retention_ms = 60'000;
     led_->clean_everywhere = Offset::Max();
     bucket_.Observe([this](const sim::BucketRequest& put) {
