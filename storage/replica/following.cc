@@ -75,8 +75,8 @@ void Following::FollowIfReady(ReplicaState& state) {
                                                  .start = log.start}});
 }
 
-// The response to a Follow waits behind the records of other partitions. A leader of an earlier
-// version may never send it.
+// The response to a Follow waits behind the records of other partitions. A leader that hangs
+// never sends it.
 Instant Following::FedUntil() const {
   constexpr Duration kResponseWithin = std::chrono::seconds(30);
   const bool expects_leader = leader_expected_until_ != Instant();

@@ -10,7 +10,7 @@ namespace {
 // A replica on an active node follows within moments, unless its own log or disk has failed.
 constexpr Duration kOnlineAwaited = std::chrono::seconds(10);
 
-// A follower of an earlier version never adopts the leader's log start offset.
+// A follower whose disk fails or hangs never adopts the leader's log start offset.
 constexpr Duration kStartAwaited = std::chrono::seconds(10);
 
 // The log start offset of a tiered partition is in the metadata.
@@ -77,12 +77,8 @@ bool UnverifiedEnd::CanReplace(const Assignment& record, const Positions& log,
                                const FollowRequest& follower) const {
   // A leader whose additional batches are corrupt could neither repair nor commit them.
   if (!IsLonger(follower, log) || follower.corrupt_end > log.end) return false;
-  // A follower of an earlier version would bring deleted records back, which only a possible loss
-  // outweighs.
-  const bool has_evidence = tail_.evidence != LossEvidence::kNone;
-  if (HasDeletedRecords(follower, record, log) && !has_evidence) return false;
   if (IsElectable(record, follower.node)) return true;
-  return has_evidence && follower.last_epoch >= tail_.epoch &&
+  return tail_.evidence != LossEvidence::kNone && follower.last_epoch >= tail_.epoch &&
          Continues(follower, log, tail_.epoch);
 }
 

@@ -115,15 +115,8 @@ TEST(UnverifiedEnd, DoesNotYieldToAnOlderEpochOrToCorruptBatches) {
   EXPECT_FALSE(Elected(kStrong).YieldsTo(request));
 }
 
-TEST(UnverifiedEnd, YieldsToALowerLogStartOffsetOnlyToPreventAPossibleLoss) {
-  FollowRequest request = LogOf(kEligible, 1);
-  request.start = Offset(0);
-  EXPECT_FALSE(Elected(kNone).YieldsTo(request));
-  EXPECT_TRUE(Elected(kWeak).YieldsTo(request));
-}
-
 TEST(UnverifiedEnd, AdmitsASuccessorOnceItHasAdoptedTheLogStartOffset) {
-  Elected t(kWeak);
+  Elected t(kNone);
   FollowRequest request = LogOf(kEligible, 1);
   request.start = Offset(0);
   ASSERT_TRUE(t.YieldsTo(request));
