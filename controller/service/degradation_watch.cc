@@ -22,8 +22,6 @@ Duration Reported(int64_t ms) {
 }
 
 decide::DiskSymptoms SymptomsOf(const node::v1::Disk& disk) {
-  // An older node cannot tell a slow disk from a busy one, but a hang shows in its latency.
-  if (!disk.has_activity()) return {.stall = Reported(disk.latency_ms())};
   const node::v1::DiskActivity& activity = disk.activity();
   decide::DiskSymptoms symptoms{.stall = Reported(activity.stall_ms()),
                                 .pending_bytes = std::max<int64_t>(activity.pending_bytes(), 0),

@@ -249,7 +249,7 @@ void FindDisks(const HealthFacts& facts, Findings& findings) {
       FindDisk(*node, disk, findings);
       if (!disk.failure().empty()) std::erase(unsaid, DirectoryId::FromBytes(disk.directory_id()));
     }
-    // An older node does not say why.
+    // The node may not have reported why yet.
     for (const DirectoryId& directory : unsaid) {
       node::v1::Disk failed;
       failed.set_directory_id(directory.ToBytes());

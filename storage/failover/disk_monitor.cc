@@ -24,7 +24,6 @@ Duration DelayOf(const host::DiskActivity& activity) {
 }  // namespace
 
 void DiskReading::AddTo(node::v1::Disk& disk) const {
-  if (DelayOf(activity) >= kNoticeable) disk.set_latency_ms(Milliseconds(DelayOf(activity)));
   node::v1::DiskActivity& out = *disk.mutable_activity();
   if (activity.latency) out.set_latency_ms(Milliseconds(*activity.latency));
   if (probe) out.set_probe_ms(Milliseconds(*probe));

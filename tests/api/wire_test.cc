@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // All that any .proto of the tree offers is on record, and each kind of break is seen there.
+// The public API and stored formats never lose a line. Those that the protocols between
+// processes have lost are listed in retired.txt.
 #include "tests/api/wire.h"
 
 #include <glog/logging.h>
@@ -10,6 +12,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <set>
 #include <sstream>
 #include <string_view>
 #include <vector>
@@ -47,12 +50,14 @@ class Protos : public protobuf::compiler::SourceTree {
     text.replace(at, edit.before.size(), edit.after);
   }
 
-  Lines Offered() {
+  // By the files with these names, or else by all.
+  Lines Offered(const std::set<std::string>& stems = {}) {
     protobuf::compiler::SourceTreeDescriptorDatabase sources(this);
     const protobuf::DescriptorPool pool(&sources);
     Lines lines;
     for (const fs::path& path : fs::recursive_directory_iterator(Root() / "proto")) {
       if (path.extension() != ".proto") continue;
+      if (!stems.empty() && !stems.contains(path.stem().string())) continue;
       const auto* file = pool.FindFileByName(path.lexically_relative(Root()).string());
       CHECK(file != nullptr) << path << " does not compile";
       lines.merge(LinesOf(*file));
@@ -74,15 +79,8 @@ class Protos : public protobuf::compiler::SourceTree {
   std::map<std::string, std::string> texts_;
 };
 
-Lines Recorded() {
-  std::stringstream text;
-  text << TextOf(Root() / "tests/api/offered.txt");
-  for (const fs::path& version : fs::directory_iterator(Root() / "tests/compat")) {
-    if (!fs::exists(version / "surface.txt.xz")) continue;
-    const chaos::Ended read = chaos::Run({"/usr/bin/xzcat", version / "surface.txt.xz"});
-    CHECK(read.code == 0) << read.output;
-    text << read.output;
-  }
+Lines LinesIn(const std::string& record) {
+  std::istringstream text(record);
   Lines lines;
   for (std::string line; std::getline(text, line);) {
     const std::string kind = line.substr(0, line.find(' '));
@@ -94,6 +92,26 @@ Lines Recorded() {
     }
   }
   return lines;
+}
+
+Lines Retired() { return LinesIn(TextOf(Root() / "tests/api/retired.txt")); }
+
+Lines Recorded() {
+  Lines lines = LinesIn(TextOf(Root() / "tests/api/offered.txt"));
+  for (const fs::path& version : fs::directory_iterator(Root() / "tests/compat")) {
+    if (!fs::exists(version / "surface.txt.xz")) continue;
+    const chaos::Ended read = chaos::Run({"/usr/bin/xzcat", version / "surface.txt.xz"});
+    CHECK(read.code == 0) << read.output;
+    lines.merge(LinesIn(read.output));
+  }
+  for (const std::string& line : Retired()) lines.erase(line);
+  return lines;
+}
+
+// The message or enum of a field or value, or the full name of a method.
+std::string SubjectOf(const std::string& line) {
+  const size_t begin = line.find(' ') + 1;
+  return line.substr(begin, line.find(' ', begin) - begin);
 }
 
 std::string Without(const Lines& all, const Lines& some) {
@@ -112,6 +130,19 @@ TEST(Wire, HasAllThatIsOnRecord) {
 TEST(Wire, IsAllOnRecord) {
   const std::string added = Without(Protos().Offered(), Recorded());
   EXPECT_TRUE(added.empty()) << "add these lines to tests/api/offered.txt:\n" << added;
+}
+
+TEST(Wire, RetiresNothingPublicOrStored) {
+  std::set<std::string> stored;
+  for (const std::string& line : Protos().Offered(
+           {"group_offsets", "restore_points", "routing", "schema_log", "share_state"})) {
+    stored.insert(SubjectOf(line));
+  }
+  for (const std::string& line : Retired()) {
+    const std::string subject = SubjectOf(line);
+    EXPECT_TRUE(subject.contains("weir.node.") || subject.contains("weir.raft.")) << line;
+    EXPECT_FALSE(stored.contains(subject)) << line;
+  }
 }
 
 TEST(Wire, MayGrow) {

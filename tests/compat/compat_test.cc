@@ -262,11 +262,16 @@ TEST_P(Stored, InABucketIsRestoredWithoutItsCluster) {
 INSTANTIATE_TEST_SUITE_P(Formats, Stored, testing::ValuesIn(Versions()),
                          [](const auto& version) { return version.param; });
 
-TEST(Surface, HasAllThatItHad) {
-  Lines now = OfferedMessages();
-  now.merge(OfferedCommands());
+// //tests/api:wire_test looks for the lines of the protocols.
+TEST(Surface, HasAllCommandsAndFlagsThatItHad) {
+  const Lines now = OfferedCommands();
   for (const std::string& version : Versions()) {
-    EXPECT_EQ(Missing(LinesIn(TextOf(version, "surface.txt")), now), "") << "since " << version;
+    Lines before = LinesIn(TextOf(version, "surface.txt"));
+    std::erase_if(before, [](const std::string& line) {
+      return line.starts_with("method ") || line.starts_with("field ") ||
+             line.starts_with("value ");
+    });
+    EXPECT_EQ(Missing(before, now), "") << "since " << version;
   }
 }
 

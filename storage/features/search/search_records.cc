@@ -102,7 +102,7 @@ host::Task<ScanResponse> ScanLeaders(const storage::InternalClient& client,
 void TakePage(const Search& search, const storage::Selection& selection, ScanResponse& scans,
               Cursor& cursor, SearchRecordsResponse& response) {
   for (admin::v1::Record* record : search::MergePage(search, scans)) {
-    // A leader of an earlier version does not apply the time range.
+    // A leader of the last release does not apply the time range.
     if (!search::IsInTimeRange(search, record->timestamp_ms())) continue;
     *response.add_records() = std::move(*record);
   }
