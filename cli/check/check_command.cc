@@ -43,10 +43,10 @@ Result<Values> ValuesOf(const CheckOptions& options) {
   const auto text = input::ReadFile(*path, input::kConfig);
   if (!text) return std::unexpected(text.error());
   const auto program = FindService(options.service, "");
-  if (!program || !TakesFlag(*program, "print_flags")) {
+  if (!program) {
     return Fail(Error::Kind::kNotFound, "only weir-" + options.service +
-                                            " knows what may stand in that file: install it in "
-                                            "this version, or give --data and --listen");
+                                            " knows what may stand in that file: install it, or "
+                                            "give --data and --listen");
   }
   const auto assignments = flags::ParseFile(options.config, *text, FlagsOf(*program));
   if (!assignments)

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "cli/cluster/founding_call.h"
-#include "cli/cluster/health.h"
 #include "cli/dev/dev_security.h"
 #include "cli/dev/processes/dev_programs.h"
 #include "common/host/sleep.h"
@@ -49,9 +48,7 @@ Result<DevState> PlanNew(const DevOptions& options, PortsAsked ports) {
   if (!storage) return std::unexpected(storage.error());
   plan.controller_binary = *controller;
   plan.storage_binary = *storage;
-  // A release before the schema registry lacks some of the listeners.
-  if (ClaimConventionalPorts() && TakesFlag(*storage, "schema_registry_listen"))
-    ports = WithConventionalPorts(ports, plan.nodes);
+  if (ClaimConventionalPorts()) ports = WithConventionalPorts(ports, plan.nodes);
   auto state = PlanAtFreePorts(plan, ports);
   if (!state) return state;
   RETURN_IF_ERROR(RenewWebPorts(ports, *state));
@@ -75,11 +72,12 @@ host::Task<int> WaitForNodes(Cluster& cluster, int nodes, int seconds, std::stri
   Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(seconds);
   std::string last = "no response";
   while (true) {
-    auto health = co_await AskHealth(cluster);
+    auto health = co_await Ask<admin::GetHealthResponse>(cluster, "Cluster/GetHealth",
+                                                         admin::GetHealthRequest());
     if (health) {
       if (cluster_id != nullptr) *cluster_id = IdText(health->cluster().cluster_id());
       auto is_of_nodes = [](const admin::Finding& finding) {
-        return finding.reason() == kNodesDown || finding.reason() == kNoNodes;
+        return finding.reason() == "nodes_down" || finding.reason() == "no_nodes";
       };
       auto missing = std::ranges::find_if(health->findings(), is_of_nodes);
       const bool is_missing = missing != health->findings().end();

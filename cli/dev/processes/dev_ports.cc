@@ -12,7 +12,6 @@
 #include <set>
 
 #include "cli/dev/processes/dev_process.h"
-#include "cli/dev/processes/dev_programs.h"
 
 namespace weir::cli {
 namespace {
@@ -117,32 +116,12 @@ Result<void> AssignPort(const NodeListener& listener, const PortsAsked& asked, s
   return {};
 }
 
-Result<void> FindKafkaPorts(const PortsAsked& asked, DevState& state) {
+Result<void> AssignPorts(const NodeListener& listener, const PortsAsked& asked, DevState& state) {
   Result<void> assigned;
   for (size_t i = 0; assigned && i < NodesOf(state).size(); ++i) {
-    assigned = AssignPort(KafkaListener(), asked, i, state);
+    assigned = AssignPort(listener, asked, i, state);
   }
   return assigned;
-}
-
-// For a listener that only the programs with this flag have.
-Result<void> RenewWhereServed(const NodeListener& listener, const std::string& flag,
-                              const PortsAsked& asked, DevState& state) {
-  const std::vector<DevProcess*> nodes = NodesOf(state);
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    if (IsRunning(*nodes[i])) continue;
-    const std::string program = nodes[i]->command.front();
-    if (TakesFlag(program, flag)) {
-      if (auto assigned = AssignPort(listener, asked, i, state); !assigned) return assigned;
-    } else if (asked.*listener.first_port) {
-      return Fail(Error::Kind::kInvalid, program + " is from a release without " +
-                                             listener.purpose + ": leave out " + listener.option +
-                                             ", or name newer programs with --bin");
-    } else {
-      (nodes[i]->*listener.set_endpoint)("");
-    }
-  }
-  return {};
 }
 
 // Gives the cluster other ports where it needs them. All of them, if nothing of it runs: else nodes
@@ -209,7 +188,8 @@ Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked) {
   if (!ports) return std::unexpected(ports.error());
   if (asked.client) ports->at(static_cast<size_t>(plan.controllers)) = *asked.client;
   DevState state = PlanProcesses(plan, *ports);
-  if (auto found = FindKafkaPorts(asked, state); !found) return std::unexpected(found.error());
+  if (auto found = AssignPorts(KafkaListener(), asked, state); !found)
+    return std::unexpected(found.error());
   return state;
 }
 
@@ -218,37 +198,21 @@ Result<void> RenewPorts(const PortsAsked& asked, DevState& state) {
   if (renewed) renewed = ReleasePorts(ConsoleListener(), asked, state);
   if (renewed) renewed = ReleasePorts(SchemaRegistryListener(), asked, state);
   if (renewed) renewed = LeaveTakenPorts(asked, state);
-  return renewed ? FindKafkaPorts(asked, state) : renewed;
-}
-
-Result<void> RenewConsolePorts(const PortsAsked& asked, DevState& state) {
-  return RenewWhereServed(ConsoleListener(), "console_listen", asked, state);
-}
-
-Result<void> RenewSchemaRegistryPorts(const PortsAsked& asked, DevState& state) {
-  return RenewWhereServed(SchemaRegistryListener(), "schema_registry_listen", asked, state);
-}
-
-Result<void> RenewHttpPorts(DevState& state, std::set<int> reserved) {
-  for (DevProcess& process : state.processes) {
-    if (IsRunning(process)) continue;
-    const std::string& program = process.command.front();
-    if (!TakesFlag(program, "http_listen")) {
-      process.SetHttp("");
-    } else if (process.http().empty()) {
-      reserved.merge(PortsOf(state));
-      auto free = FreePorts(1, reserved);
-      if (!free) return std::unexpected(free.error());
-      process.SetHttp(AtPort(free->front()));
-    }
-  }
-  return {};
+  return renewed ? AssignPorts(KafkaListener(), asked, state) : renewed;
 }
 
 Result<void> RenewWebPorts(const PortsAsked& asked, DevState& state) {
-  auto renewed = RenewConsolePorts(asked, state);
-  if (renewed) renewed = RenewSchemaRegistryPorts(asked, state);
-  return renewed ? RenewHttpPorts(state, asked.reserved) : renewed;
+  RETURN_IF_ERROR(AssignPorts(ConsoleListener(), asked, state));
+  RETURN_IF_ERROR(AssignPorts(SchemaRegistryListener(), asked, state));
+  for (DevProcess& process : state.processes) {
+    if (IsRunning(process) || !process.http().empty()) continue;
+    std::set<int> used = PortsOf(state);
+    used.insert(asked.reserved.begin(), asked.reserved.end());
+    const auto free = FreePorts(1, used);
+    if (!free) return std::unexpected(free.error());
+    process.SetHttp(AtPort(free->front()));
+  }
+  return {};
 }
 
 std::vector<std::string> TakenFrom(const DevState& state) {

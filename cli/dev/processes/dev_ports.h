@@ -45,16 +45,7 @@ Result<DevState> PlanAtFreePorts(const DevPlan& plan, const PortsAsked& asked);
 // needs them. Nodes that an older `weir` has planned are opened to Kafka's clients.
 Result<void> RenewPorts(const PortsAsked& asked, DevState& state);
 
-// Gives stopped nodes a console port if their program has a console, and removes it if not.
-Result<void> RenewConsolePorts(const PortsAsked& asked, DevState& state);
-
-// The same for the schema registry.
-Result<void> RenewSchemaRegistryPorts(const PortsAsked& asked, DevState& state);
-
-// Gives those that do not run an HTTP port if their program has one, and takes it away if not.
-Result<void> RenewHttpPorts(DevState& state, std::set<int> reserved = {});
-
-// The last three together.
+// Gives stopped processes the ports that they lack for HTTP, the console and the schema registry.
 Result<void> RenewWebPorts(const PortsAsked& asked, DevState& state);
 
 // What somebody listens at who is none of the cluster's processes: another one has found these

@@ -7,8 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <filesystem>
-#include <fstream>
+#include <algorithm>
 
 #include "cli/dev/processes/dev_process.h"
 
@@ -47,15 +46,6 @@ DevPlan Plan() {
           .folder = "/w",
           .controller_binary = "/bin/c",
           .storage_binary = "/bin/s"};
-}
-
-// With a storage program whose --help names this flag.
-DevPlan PlanWithFlag(const std::string& flag) {
-  DevPlan plan = Plan();
-  plan.storage_binary = testing::TempDir() + "/storage";
-  std::ofstream(plan.storage_binary) << "#!/bin/sh\necho ' -" << flag << " (where)'\n";
-  std::filesystem::permissions(plan.storage_binary, std::filesystem::perms::owner_all);
-  return plan;
 }
 
 TEST(DevPorts, OpenEachNodeToKafkasClients) {
@@ -99,26 +89,17 @@ TEST(DevPorts, OpenNodesOfAnOlderFolderToo) {
   EXPECT_EQ(state.Endpoints(false), before.Endpoints(false));
 }
 
-TEST(DevPorts, ServeHttpWhereTheProgramCan) {
-  DevPlan plan = Plan();
-  plan.storage_binary = testing::TempDir() + "/storage";
-  std::ofstream(plan.storage_binary) << "#!/bin/sh\necho ' -http_listen (where)'\n";
-  std::filesystem::permissions(plan.storage_binary, std::filesystem::perms::owner_all);
-  DevState state = *PlanAtFreePorts(plan, {});
-  const DevState without = state;
-  ASSERT_TRUE(RenewHttpPorts(state));
-  EXPECT_EQ(state.processes[0].http(), "");
+TEST(DevPorts, ServeHttpAtEachProcess) {
+  DevState state = *PlanAtFreePorts(Plan(), {});
+  ASSERT_TRUE(RenewWebPorts({}, state));
+  EXPECT_NE(state.processes[0].http(), "");
   EXPECT_NE(state.processes[1].http(), state.processes[2].http());
-  EXPECT_EQ(state.processes[1].Listens().back(), state.processes[1].http());
-
-  std::ofstream(plan.storage_binary) << "#!/bin/sh\necho ' -kafka_listen (where)'\n";
-  ASSERT_TRUE(RenewHttpPorts(state));
-  EXPECT_EQ(state, without);
+  EXPECT_EQ(std::ranges::count(state.processes[1].Listens(), state.processes[1].http()), 1);
 }
 
 TEST(DevPorts, GiveEachNodeAConsoleAndKeepIt) {
-  DevState state = *PlanAtFreePorts(PlanWithFlag("console_listen"), {});
-  ASSERT_TRUE(RenewConsolePorts({}, state));
+  DevState state = *PlanAtFreePorts(Plan(), {});
+  ASSERT_TRUE(RenewWebPorts({}, state));
   EXPECT_EQ(state.ConsoleUrl(state.processes[0]), "");
   EXPECT_TRUE(state.processes[1].console().starts_with("127.0.0.1:"));
   EXPECT_TRUE(state.processes[2].console().starts_with("127.0.0.1:"));
@@ -128,33 +109,19 @@ TEST(DevPorts, GiveEachNodeAConsoleAndKeepIt) {
   state.is_secure = true;
   const DevState before = state;
   ASSERT_TRUE(RenewPorts({}, state));
-  ASSERT_TRUE(RenewConsolePorts({}, state));
+  ASSERT_TRUE(RenewWebPorts({}, state));
   EXPECT_EQ(state, before);
   EXPECT_EQ(state.ConsoleUrl(), "https://" + state.processes[1].console() + "/");
 }
 
-TEST(DevPorts, GiveNoConsoleToAnOlderProgram) {
-  DevState state = *PlanAtFreePorts(PlanWithFlag("console_listen"), {});
-  const DevState without = state;
-  ASSERT_TRUE(RenewConsolePorts({}, state));
-  PlanWithFlag("http_listen");
-  ASSERT_TRUE(RenewConsolePorts({}, state));
-  EXPECT_EQ(state, without);
-  EXPECT_EQ(state.ConsoleUrl(), "");
-
-  const auto refused = RenewConsolePorts({.kafka = {}, .place = {}, .console = FreePair()}, state);
-  ASSERT_FALSE(refused);
-  EXPECT_TRUE(refused.error().message.contains("leave out --console-port")) << refused.error();
-}
-
 TEST(DevPorts, MoveTheConsoleToTheRequestedOnes) {
-  DevState state = *PlanAtFreePorts(PlanWithFlag("console_listen"), {});
-  ASSERT_TRUE(RenewConsolePorts({}, state));
+  DevState state = *PlanAtFreePorts(Plan(), {});
+  ASSERT_TRUE(RenewWebPorts({}, state));
   const auto kafka = state.KafkaEndpoints();
   const int port = FreePair();
   const PortsAsked asked{.kafka = {}, .place = {}, .console = port};
   ASSERT_TRUE(RenewPorts(asked, state));
-  ASSERT_TRUE(RenewConsolePorts(asked, state));
+  ASSERT_TRUE(RenewWebPorts(asked, state));
   EXPECT_EQ(state.processes[1].console(), At(port));
   EXPECT_EQ(state.processes[2].console(), At(port + 1));
   EXPECT_EQ(state.KafkaEndpoints(), kafka);
@@ -166,29 +133,23 @@ TEST(DevPorts, MoveTheConsoleToTheRequestedOnes) {
 TEST(DevPorts, RefuseAConsolePortThatIsAlsoAKafkaPort) {
   const int port = FreePair();
   const PortsAsked asked{.kafka = port, .place = {}, .console = port + 1};
-  DevState state = *PlanAtFreePorts(PlanWithFlag("console_listen"), asked);
-  const auto refused = RenewConsolePorts(asked, state);
+  DevState state = *PlanAtFreePorts(Plan(), asked);
+  const auto refused = RenewWebPorts(asked, state);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().message, At(port + 1) + " is in use: choose another --console-port");
 }
 
-TEST(DevPorts, ServeTheSchemaRegistryWhereTheProgramCan) {
-  DevState state = *PlanAtFreePorts(PlanWithFlag("schema_registry_listen"), {});
-  const DevState without = state;
-  ASSERT_TRUE(RenewSchemaRegistryPorts({}, state));
-  EXPECT_EQ(state.SchemaRegistryUrl(), "http://" + state.processes[1].Listens().back());
+TEST(DevPorts, ServeTheSchemaRegistryAtEachNode) {
+  DevState state = *PlanAtFreePorts(Plan(), {});
+  ASSERT_TRUE(RenewWebPorts({}, state));
+  EXPECT_EQ(state.SchemaRegistryUrl(), "http://" + state.processes[1].schema_registry());
   EXPECT_NE(state.processes[1].schema_registry(), state.processes[2].schema_registry());
 
   const int port = FreePair();
   const PortsAsked asked{.kafka = {}, .place = {}, .schema_registry = port};
   ASSERT_TRUE(RenewPorts(asked, state));
-  ASSERT_TRUE(RenewSchemaRegistryPorts(asked, state));
+  ASSERT_TRUE(RenewWebPorts(asked, state));
   EXPECT_EQ(state.processes[2].schema_registry(), At(port + 1));
-
-  PlanWithFlag("console_listen");
-  EXPECT_FALSE(RenewSchemaRegistryPorts(asked, state));
-  ASSERT_TRUE(RenewSchemaRegistryPorts({}, state));
-  EXPECT_EQ(state, without);
 }
 
 TEST(DevPorts, AreLeftToWhoHasTakenThem) {

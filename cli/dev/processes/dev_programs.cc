@@ -10,9 +10,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <iterator>
-#include <map>
 #include <sstream>
-#include <tuple>
 
 namespace weir::cli {
 namespace {
@@ -69,16 +67,6 @@ Result<std::string> FindService(const std::string& name, const std::string& fold
                                           places[0].string() + " or " + places[2].string() +
                                           "; install weir-" + name +
                                           ", or give its directory with --bin");
-}
-
-bool TakesFlag(const std::string& program, const std::string& flag) {
-  // One start asks several times, and each run of a program takes a part of its time.
-  static std::map<std::tuple<std::string, uintmax_t, fs::file_time_type>, std::string> helps;
-  std::error_code ignored;
-  const auto [help, is_new] = helps.try_emplace(
-      {program, fs::file_size(program, ignored), fs::last_write_time(program, ignored)});
-  if (is_new) help->second = OutputOf(program, "--help");
-  return help->second.contains("-" + flag);
 }
 
 std::vector<std::string> FlagsOf(const std::string& program) {

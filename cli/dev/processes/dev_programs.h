@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The programs that `weir dev` starts: where they are, and what their version knows.
+// The programs that `weir dev` starts: where they are, and which flags they have.
 #pragma once
 
 #include <string>
@@ -13,9 +13,7 @@ namespace weir::cli {
 // program, else on the PATH.
 Result<std::string> FindService(const std::string& name, const std::string& folder);
 
-// Whether its --help names the flag: an older version refuses to start with it.
-bool TakesFlag(const std::string& program, const std::string& flag);
-// The names of all, of one that takes --print_flags.
+// The names of all flags of a service.
 std::vector<std::string> FlagsOf(const std::string& program);
 
 // Ours without WEIR_*, which are flags to a service, and meant for another one. Ends with null.
