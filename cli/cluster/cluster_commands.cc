@@ -5,7 +5,6 @@
 
 #include "cli/cluster/commands.h"
 #include "cli/cluster/founding_call.h"
-#include "cli/cluster/health.h"
 #include "cli/cluster/seeds_option.h"
 #include "cli/words/quantity.h"
 #include "common/host/sleep.h"
@@ -75,7 +74,8 @@ void PrintHealth(const Common& common, const admin::GetHealthResponse& health) {
 host::Task<int> Health(Cluster& cluster, Common common, int wait_seconds) {
   Instant deadline = cluster.host.clock.Now() + std::chrono::seconds(wait_seconds);
   while (true) {
-    auto health = co_await AskHealth(cluster);
+    auto health = co_await Ask<admin::GetHealthResponse>(cluster, "Cluster/GetHealth",
+                                                         admin::GetHealthRequest());
     const bool is_healthy = health && health->healthy();
     Instant next = cluster.host.clock.Now() + std::chrono::milliseconds(100);
     const bool is_final = !health && health.error().is_access_error();
@@ -113,7 +113,7 @@ host::Task<int> Info(Cluster& cluster, Common common) {
   if (!answer) co_return Complain(answer.error());
   Json info = Overview(*answer);
   info["created_at_ms"] = answer->created_at_ms();
-  // Only storage nodes tell, and no older ones.
+  // Only storage nodes tell.
   const auto coordinators = co_await Ask<admin::ListCoordinatorsResponse>(
       cluster, "Coordinators/ListCoordinators", admin::ListCoordinatorsRequest());
   if (coordinators) {

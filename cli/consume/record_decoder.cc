@@ -11,11 +11,6 @@ namespace {
 // Binary data can look like countless ids, and each miss costs the registry a write.
 constexpr int kSchemaMissesMax = 100;
 
-bool HasNoRegistry(const client::Failure& failure) {
-  return failure.code == host::StatusCode::kUnimplemented ||
-         failure.reason == NameOf(ErrorCode::kOperationNotAttempted);
-}
-
 }  // namespace
 
 std::optional<schema::Frame> RecordDecoder::FrameIn(const client::ReadRecord& record) {
@@ -42,7 +37,8 @@ host::Task<void> RecordDecoder::Fetch(schema::SchemaId id) {
   }
   schemas_[id] = std::nullopt;
   const client::Failure& failure = fetched.error();
-  if (HasNoRegistry(failure)) {
+  if (failure.reason == NameOf(ErrorCode::kOperationNotAttempted)) {
+    // The cluster has no registry.
     is_fetching_ = false;
   } else if (failure.code == host::StatusCode::kInvalidArgument) {
     Complain("some " + noun() + "s are printed as bytes: " + failure.message);

@@ -39,8 +39,7 @@ host::Task<Surveyed> Visit(const Survey& survey, Surveyed each) {
   each.process = co_await AskProcess<admin::Process>(survey, each.endpoint,
                                                      "weir.admin.v1.Processes/GetProcess");
   if (each.process) each.version = each.process->version();
-  if (each.answers() && !each.name.starts_with("node-")) {
-    // Controllers of every version answer this.
+  if (each.process && !each.name.starts_with("node-")) {
     const auto controller = co_await AskProcess<weir::raft::v1::DescribeResponse>(
         survey, each.endpoint, "weir.raft.v1.Birth/Describe");
     if (controller) {
@@ -120,7 +119,7 @@ host::Task<int> TakeSurvey(host::Host at, Common common, Destination meant, Logi
   survey.processes = co_await VisitAll(survey, survey.processes);
   std::vector<std::string> answering;
   for (const Surveyed& each : survey.processes) {
-    if (each.answers()) answering.push_back(each.endpoint);
+    if (each.process) answering.push_back(each.endpoint);
   }
   if (answering.empty()) co_return co_await command(survey);
 
@@ -139,7 +138,6 @@ host::Task<int> TakeSurvey(host::Host at, Common common, Destination meant, Logi
 }  // namespace
 
 std::string Surveyed::Trouble() const {
-  if (is_older()) return name + " runs a version that cannot be asked this: upgrade it";
   if (is_inaccessible()) {
     const client::Failure& failure = process.error();
     return name + " cannot be asked: " + failure.message +

@@ -23,11 +23,6 @@ struct Surveyed {
   // Known to be one before it is asked.
   bool is_controller = false;
 
-  // It runs, and its version has no such service.
-  bool is_older() const {
-    return !process && process.error().code == host::StatusCode::kUnimplemented;
-  }
-  bool answers() const { return process || is_older(); }
   // It may well run, but these credentials do not let the command ask it.
   bool is_inaccessible() const {
     return !process && (process.error().is_access_error() || process.error().is_tls_error());

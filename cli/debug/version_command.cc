@@ -13,7 +13,7 @@ namespace weir::cli {
 namespace {
 
 const char* StateOf(const Surveyed& each) {
-  if (each.answers()) return "running";
+  if (each.process) return "running";
   return each.is_inaccessible() ? "unknown" : "unreachable";
 }
 

@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "cli/command/dry_run.h"
 #include "cli/manifest/cluster_reader.h"
 #include "cli/manifest/commands.h"
 #include "cli/manifest/execution.h"
@@ -148,9 +147,6 @@ int ReportFailure(const Common& common, const Changes& changes, const Diagnostic
 }
 
 host::Task<int> ValidateAndExecute(Cluster& cluster, Common common, Plan plan) {
-  Common validating = common;
-  validating.dry_run = true;
-  if (const int code = co_await CheckDryRun(cluster, validating); code != kOk) co_return code;
   const Diagnostics refusals = co_await Validate(cluster, plan.changes);
   if (!refusals.empty()) {
     PrintForPrograms(common, plan, refusals);

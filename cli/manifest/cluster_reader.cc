@@ -38,23 +38,13 @@ Request Masked(std::initializer_list<const char*> paths) {
   return request;
 }
 
-// The cluster can have no such objects.
+// The cluster can have no such objects, or a controller is asked what only nodes serve.
 bool IsUnsupported(const client::Failure& failure) {
-  return failure.reason == "SECURITY_DISABLED" || failure.reason == "UNSUPPORTED_VERSION" ||
-         failure.code == host::StatusCode::kUnimplemented;
+  return failure.reason == "SECURITY_DISABLED" || failure.code == host::StatusCode::kUnimplemented;
 }
 
 bool IsDenied(const client::Failure& failure) {
   return failure.code == host::StatusCode::kPermissionDenied;
-}
-
-// An earlier controller tells only the deciding rule.
-void GuessCaller(const admin::ExplainAccessResponse& explained, Caller& caller) {
-  const admin::Acl& rule = explained.rule();
-  if (explained.allowed() && !explained.has_rule()) caller.super_user = caller.principal;
-  if (rule.principal().starts_with(security::kGroupPrefix)) caller.groups = {rule.principal()};
-  if (rule.host() != security::kWildcard)
-    caller.host = rule.host().substr(0, rule.host().find('/'));
 }
 
 class ClusterReader {
@@ -134,7 +124,6 @@ class ClusterReader {
     caller.super_user = explained->super_user();
     caller.groups = {explained->groups().begin(), explained->groups().end()};
     caller.host = explained->host();
-    if (caller.host.empty()) GuessCaller(*explained, caller);
     if (const auto rule = security::FromMessage(explained->rule())) caller.deciding_rule = *rule;
     if (!explained->enforced() || !caller.super_user.empty()) co_return;
     if (!co_await SeesAll(admin::Acl::RESOURCE_TYPE_TOPIC)) {
@@ -228,7 +217,7 @@ class ClusterReader {
       if (metadata::IsInternalTopic(name)) continue;
       Object& object = Add(Kind::kTopic, name);
       object.fields["partitions"].shown = topic.partition_count();
-      object.fields["replicas"].shown = topic.replication_factor();
+      object.fields["replicas"].shown = topic.most_replica_count();
       state_.topics[name] = {.topic_id = topic.topic_id(),
                              .is_protected = true,
                              .origin_mirror = topic.origin_mirror(),
@@ -241,8 +230,7 @@ class ClusterReader {
     co_await ProtectAuditTopic();
   }
 
-  // Only these tell a mirror's topics to a caller without rights on the cluster, and do not count
-  // the replicas that a reassignment is adding.
+  // Only these tell a mirror's topics to a caller without rights on the cluster.
   host::Task<void> ReadTopicStatistics() {
     admin::ListTopicStatisticsRequest request;
     request.set_page_size(1000);
@@ -256,9 +244,6 @@ class ClusterReader {
         topic->second.is_protected = false;
         topic->second.is_mirrored = !row.mirror().empty();
         topic->second.is_tiered = row.tiered();
-        const int32_t most = topic->second.most_replica_count;
-        Add(Kind::kTopic, row.topic()).fields["replicas"].shown =
-            most > 0 ? most : row.replication_factor();
       }
       request.set_skip(request.skip() + page->topics_size());
       if (page->topics().empty() || request.skip() >= page->total_size()) co_return;
@@ -310,8 +295,8 @@ class ClusterReader {
     return query_.named.contains(id) || AnyMatches(query_.selected, id);
   }
 
-  // A group's settings can exist without the group. Those that exist are listed too, because an
-  // earlier controller has no other list, and so that a denial of their settings is reported.
+  // A group's settings can exist without the group. Those that exist are listed too, so that a
+  // denial of their settings is reported.
   host::Task<std::vector<std::string>> ListConfiguredGroups(Kind kind) {
     std::vector<std::string> names;
     admin::ListConfigsRequest request;
@@ -393,11 +378,6 @@ class ClusterReader {
     }
     const std::string own_source = WordFor(id.kind);
     for (const admin::Config& config : response.configs()) {
-      if (config.source().empty()) {
-        failure_ = client::Failure{.message =
-                                       "the active controller is too old to tell which "
-                                       "settings are set; see: weir version"};
-      }
       if (id.kind == Kind::kTopic && std::ranges::count(consent::kHazardKeys, config.key()) > 0) {
         state_.topics[id.name].inherited[config.key()] = config.default_value();
       }

@@ -7,8 +7,7 @@
 
 namespace weir::cli::manifest {
 
-// Changes nothing, notes each change's effect, and returns every refusal. The cluster must know
-// validate_only (CheckDryRun).
+// Changes nothing, notes each change's effect, and returns every refusal.
 host::Task<Diagnostics> Validate(Cluster& cluster, Changes& changes);
 
 // Stage by stage. It stops at the first failure, and returns those of the calls under way. It

@@ -90,19 +90,6 @@ host::Task<void> WarnOfOwnSchemaIds(Cluster& cluster) {
                "source's schema, which misreads older records.\n";
 }
 
-// An earlier node drops the field, and the mirror would begin to copy quotas after the upgrade.
-host::Task<int> ConfirmNoQuotas(Cluster& cluster, Common common, MirrorOptions options) {
-  if (common.dry_run || options.spec.copies_quotas != false) co_return kOk;
-  auto get = MirrorRequest<admin::GetMirrorRequest>(options.name);
-  get.mutable_read_mask()->add_paths("mirror.spec");
-  const auto stored = co_await Ask<admin::GetMirrorResponse>(cluster, "Mirrors/GetMirror", get);
-  if (!stored) co_return ComplainOfMirror(stored.error());
-  if (stored->mirror().spec().exclude_quotas()) co_return kOk;
-  co_return Complain(
-      "a node of an earlier version has ignored --no-quotas: set it with weir mirror update when "
-      "all nodes run this one");
-}
-
 host::Task<int> CreateMirror(Cluster& cluster, Common common, MirrorOptions options) {
   const auto definition = NewDefinition(options.spec);
   if (!definition) co_return Complain(definition.error().message, kUsage);
@@ -118,7 +105,7 @@ host::Task<int> CreateMirror(Cluster& cluster, Common common, MirrorOptions opti
       {options.name, StatusOf(common), created->topic_count(), created->source_cluster_id()});
   Print(common, listing);
   WarnOfUncopiedTopics(options.name, *created);
-  co_return co_await ConfirmNoQuotas(cluster, common, options);
+  co_return kOk;
 }
 
 host::Task<int> UpdateMirror(Cluster& cluster, Common common, MirrorOptions options) {
@@ -150,8 +137,7 @@ host::Task<int> UpdateMirror(Cluster& cluster, Common common, MirrorOptions opti
     std::cerr << "Give it with --source-password-file, --source-key, "
                  "--source-registry-password-file or --source-config.\n";
   }
-  if (code != kOk) co_return code;
-  co_return co_await ConfirmNoQuotas(cluster, common, options);
+  co_return code;
 }
 
 host::Task<int> ListMirrors(Cluster& cluster, Common common, MirrorOptions) {

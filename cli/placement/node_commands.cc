@@ -111,7 +111,6 @@ host::Task<int> EmptyNode(Cluster& cluster, Common common, NodeOptions options, 
                           Question question) {
   Request request;
   request.set_name(options.name());
-  if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
   const auto [declined, begun] =
       co_await AskWithConsent<Response>(cluster, common, method, request, question);
   if (declined) co_return *declined;
@@ -128,7 +127,6 @@ host::Task<int> Drain(Cluster& cluster, Common common, NodeOptions options) {
 host::Task<int> Undrain(Cluster& cluster, Common common, NodeOptions options) {
   admin::UndrainNodeRequest request;
   request.set_name(options.name());
-  if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
   request.set_validate_only(common.dry_run);
   const auto answer =
       co_await AskToChange<admin::UndrainNodeResponse>(cluster, "Nodes/UndrainNode", request);
@@ -155,7 +153,7 @@ Listing DisksOf(const Common& common, const admin::Node& node) {
                    "total_bytes", "full", "failure"});
   for (const auto& directory : node.directories()) {
     auto id = DirectoryId::FromBytes(directory.directory_id());
-    // A node that is away, or is older than the question, says nothing of its room.
+    // A node that is away says nothing of its room.
     const bool is_said = directory.total_bytes() > 0;
     auto said = [&](const char* field, Json value) {
       return FigureOf(directory, field, is_said ? std::move(value) : Json());
@@ -206,7 +204,6 @@ host::Task<int> Remove(Cluster& cluster, Common common, NodeOptions options) {
   if (code != kOk) co_return code;
   admin::RemoveNodeRequest request;
   request.set_name(options.name());
-  if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
   request.set_validate_only(common.dry_run);
   auto answer =
       co_await AskToChange<admin::RemoveNodeResponse>(cluster, "Nodes/RemoveNode", request);

@@ -155,7 +155,6 @@ host::Task<int> Cancel(Cluster& cluster, Common common, std::vector<std::string>
     request.add_names(partition->name());
     listing.Add({word, StatusOf(common)});
   }
-  if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
   request.set_validate_only(common.dry_run);
   auto answer = co_await AskToChange<admin::CancelReassignmentsResponse>(
       cluster, "Partitions/CancelReassignments", request);
@@ -199,7 +198,6 @@ host::Task<int> Elect(Cluster& cluster, Common common, ElectOptions options) {
     for (size_t i = from; i < std::min(from + kNamesMost, names->size()); ++i) {
       request.add_names((*names)[i]);
     }
-    if (const int may = co_await CheckDryRun(cluster, common); may != kOk) co_return may;
     const auto [declined, answer] = co_await AskWithConsent<admin::ElectLeadersResponse>(
         cluster, common, "Partitions/ElectLeaders", request,
         {"Lose these records permanently?", Asks::kIfAnyLoss});

@@ -86,10 +86,6 @@ host::Task<int> CreateQueue(Cluster& cluster, Common common, NewQueue queue) {
   request.set_validate_only(true);
   auto sought = co_await Ask<admin::SeekGroupResponse>(cluster, "Groups/SeekGroup", request);
   if (!sought) co_return Complain(sought.error());
-  // A node that does not send this field would create a consumer group.
-  if (sought->moves().empty() || !sought->moves(0).has_log_start())
-    co_return Complain(
-        "this cluster is too old for that; its queues begin with their first receive");
   if (const int code = co_await ConfigureQueue(cluster, common, queue); code != kOk) co_return code;
   if (common.dry_run) co_return PrintQueueStatus(common, queue.name, StatusOf(common));
   const auto reset = co_await OffsetResetOf(cluster, queue.name);
@@ -109,7 +105,6 @@ host::Task<int> CreateQueue(Cluster& cluster, Common common, NewQueue queue) {
 host::Task<int> DeleteQueue(Cluster& cluster, Common common, std::string name) {
   const auto queue = co_await FindQueue(cluster, name);
   if (!queue) co_return Complain(queue.error());
-  if (const int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
   admin::DeleteGroupRequest request;
   request.set_name("groups/" + name);
   const auto [declined, deleted] = co_await AskWithConsent<admin::DeleteGroupResponse>(

@@ -23,7 +23,7 @@ std::string RoleOf(const admin::DescribeQuorumResponse& quorum,
   return voter.learner() ? "learner" : "follower";
 }
 
-// People get a unit, and programs get bytes. An older controller sends neither figure nor caveat.
+// People get a unit, and programs get bytes. The last release sends neither figure nor caveat.
 Json DiskFigure(const Common& common, const admin::DescribeQuorumResponse::Voter& voter,
                 const char* field, int64_t bytes) {
   if (!voter.has_disk_total_bytes()) return FigureOf(voter, field, Json());

@@ -160,7 +160,6 @@ host::Task<int> Seek(Cluster& cluster, Common common, GroupOptions options) {
 }
 
 host::Task<int> Delete(Cluster& cluster, Common common, GroupOptions options) {
-  if (const int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
   const auto [declined, deleted] = co_await AskWithConsent<admin::DeleteGroupResponse>(
       cluster, common, "Groups/DeleteGroup", options.Named<admin::DeleteGroupRequest>(),
       {"Delete " + options.group + " with its offsets?", Asks::kIfAttended});

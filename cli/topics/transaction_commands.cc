@@ -101,7 +101,6 @@ host::Task<int> AbortHanging(Cluster& cluster, Common common, std::string partit
 
 host::Task<int> Abort(Cluster& cluster, Common common, std::string id) {
   if (id.empty()) co_return Complain("name a transactional ID, or a --partition", kUsage);
-  if (const int code = co_await CheckDryRun(cluster, common); code != kOk) co_return code;
   const auto [declined, aborted] = co_await AskWithConsent<admin::AbortTransactionResponse>(
       cluster, common, "Transactions/AbortTransaction", Named<admin::AbortTransactionRequest>(id),
       {"Abort " + id + ", and discard its records?", Asks::kIfAttended});

@@ -17,11 +17,8 @@ constexpr size_t kHandOverBytes = 16 << 20;
 
 // Where a consumer's view of the log ends, by an OffsetsResponse or a FetchResponse.
 template <class Response>
-Answer<Offset> ReadableEnd(const Response& response, bool read_committed) {
-  if (!read_committed) return Offset(response.high_watermark());
-  if (response.has_last_stable_offset()) return Offset(response.last_stable_offset());
-  return Refuse(ErrorCode::kUnsupportedVersion,
-                "a storage node runs a version without read_committed over gRPC: upgrade it");
+Offset ReadableEnd(const Response& response, bool read_committed) {
+  return Offset(read_committed ? response.last_stable_offset() : response.high_watermark());
 }
 
 }  // namespace
@@ -155,14 +152,13 @@ void Consumer::CarryOut(effect::AskBounds& ask) {
       core_.BoundsAnswered(request,
                            Refuse(ErrorCode::kUnknownServerError, "the answer is no Protobuf"),
                            host_.clock.Now());
-    } else if (const auto end = ReadableEnd(response, read_committed_); !end) {
-      core_.BoundsAnswered(request, std::unexpected(end.error()), host_.clock.Now());
     } else {
+      const Offset end = ReadableEnd(response, read_committed_);
       held_back_.erase(partition);
-      if (*end < Offset(response.high_watermark())) held_back_.emplace(partition, *end);
-      core_.BoundsAnswered(
-          request, LogBounds{Offset(response.log_start()), *end, Offset(response.log_end())},
-          host_.clock.Now());
+      if (end < Offset(response.high_watermark())) held_back_.emplace(partition, end);
+      core_.BoundsAnswered(request,
+                           LogBounds{Offset(response.log_start()), end, Offset(response.log_end())},
+                           host_.clock.Now());
     }
     Carry();
   });
@@ -224,15 +220,13 @@ void Consumer::Received(uint64_t request, PartitionIndex partition, const Bytes&
   weir::log::v1::FetchResponse header;
   auto payload =
       codec::SplitPayload(message, weir::log::v1::FetchResponse::kRecordsFieldNumber, &header);
-  const auto end = ReadableEnd(header, read_committed_);
   if (!payload) {
     return Ended(request, {ErrorCode::kCorruptMessage, "the leader's answer is no Protobuf"});
   }
-  if (!end) return Ended(request, end.error());
   arrivals_.push_back({.request = request,
                        .partition = partition,
                        .decoder = BatchDecoder(*payload),
-                       .high_watermark = *end,
+                       .high_watermark = ReadableEnd(header, read_committed_),
                        .next_offset = Offset(header.next_offset())});
   if (header.has_preferred_replica()) arrivals_.back().nearest = NodeId(header.preferred_replica());
   Drain();

@@ -29,7 +29,6 @@ struct TopicState {
   std::string origin_mirror = {};
   int32_t route_count = 0;
   bool gets_dead_letters = false;
-  // Both are 0 from an earlier controller.
   int32_t least_replica_count = 0;
   int32_t most_replica_count = 0;
 };

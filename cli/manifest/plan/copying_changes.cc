@@ -68,13 +68,11 @@ void CreateRoute(Planner& planner, const Object& route) {
   request.set_source(route.Text("source"));
   request.set_invalid_target(route.Text("invalid-target"));
   request.set_from_beginning(route.Text("from-beginning") == "true");
-  // A node of an earlier version ignores this, so PlanOwner sets it again.
   if (const std::string owner = route.Text("owner");
       !owner.empty() && owner != planner.state.caller.principal) {
     request.set_owner_user(owner.substr(security::kUserPrefix.size()));
   }
   Values fields = route.fields;
-  fields.erase("owner");
   if (fields.erase("pattern-version") > 0) {
     planner.plan.warnings.push_back(
         {route.PlaceOf("pattern-version"),
@@ -99,20 +97,17 @@ void CreateRoute(Planner& planner, const Object& route) {
   change.partial_check = Call::Of("Routes/TestRoute", std::move(test));
 }
 
-void PlanOwner(Planner& planner, const Object& route, const Object* live) {
+void PlanOwner(Planner& planner, const Object& route, const Object& live) {
   const std::string& caller = planner.state.caller.principal;
   const std::string owner = route.Text("owner");
-  const std::string present = live != nullptr ? live->Text("owner") : caller;
+  const std::string present = live.Text("owner");
   if (owner.empty() || owner == present) return;
   admin::SetRouteOwnerRequest request;
   request.set_name("routes/" + route.id.name);
   if (owner != caller) request.set_user(owner.substr(security::kUserPrefix.size()));
-  const Json before = live != nullptr ? Json(present) : Json();
-  planner
-      .Add(Action::kUpdate, route, Stage::kRouteOwners,
-           {Difference{"owner", before, owner, route.PlaceOf("owner").line}},
-           Call::Of("Routes/SetRouteOwner", std::move(request)))
-      .can_be_validated = live != nullptr;
+  planner.Add(Action::kUpdate, route, Stage::kRouteOwners,
+              {Difference{"owner", present, owner, route.PlaceOf("owner").line}},
+              Call::Of("Routes/SetRouteOwner", std::move(request)));
 }
 
 // Returns whether all could be read.
@@ -156,14 +151,13 @@ std::map<std::string, int> TopicsOf(const Object& route) {
 }
 
 void PlanRoute(Planner& planner, const Object& object, const Object* live) {
-  if (live == nullptr) {
-    CreateRoute(planner, object);
-  } else if (const auto edit = FirstEditOf(object, *live)) {
+  if (live == nullptr) return CreateRoute(planner, object);
+  if (const auto edit = FirstEditOf(object, *live)) {
     planner.Reject(*edit, object.id.ToString() +
                               " exists with other topics or rules, which cannot be changed: give "
                               "it a new name, and prune the old route when that has no lag");
   }
-  PlanOwner(planner, object, live);
+  PlanOwner(planner, object, *live);
 }
 
 void PruneRoute(Planner& planner, const Object& live) {

@@ -77,7 +77,7 @@ TEST_F(Planning, CreatesInTheOrderOfDependenciesAndDeletesLast) {
         {"topic"});
   EXPECT_EQ(Methods(),
             "UpdateConfigs CreateAcls CreateAcls CreateUser CreateTopic CreateTopic CreateRoute "
-            "SetRouteOwner DeleteTopic ");
+            "DeleteTopic ");
   EXPECT_EQ(plan_.changes.at(1).differences.at(0).key, "deny read on topic:x");
   EXPECT_FALSE(plan_.changes.at(6).can_be_validated);
 }

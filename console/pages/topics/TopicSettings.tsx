@@ -44,13 +44,11 @@ function columns(topic?: string): Column<Config>[] {
     { title: "Value", cell: ({ key, value }) => <SettingValue name={key} value={value} /> },
     {
       title: "Default",
-      // A controller of an earlier version sends neither the source nor the default.
-      cell: ({ key, source, default_value }) =>
-        source && (
-          <span className="muted">
-            <SettingValue name={key} value={default_value} />
-          </span>
-        ),
+      cell: ({ key, default_value }) => (
+        <span className="muted">
+          <SettingValue name={key} value={default_value} />
+        </span>
+      ),
     },
     {
       title: "Actions",
