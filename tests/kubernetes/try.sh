@@ -13,7 +13,7 @@
 # WEIR_BIN and WEIR_RELEASED_BIN are folders laid out as bazel-bin, to save building this version
 # and the released one. WEIR_STAGED is a folder from deploy/docker/build.sh --stage, to test the
 # images of another system or of a release. WEIR_RELEASED is the commit to upgrade from: by default
-# the previous release, or 299dfdf for 0.1.0.
+# the previous release.
 set -euo pipefail
 # shellcheck source=deploy/staging.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../../deploy/staging.sh"

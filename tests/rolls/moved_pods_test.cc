@@ -58,7 +58,7 @@ class MovedPods : public WrittenCluster {
     ExpectNothingLost();
   }
 
-  // As an earlier version.
+  // They are started without a direct address.
   std::set<std::string> by_name_alone_;
   // Advertises an address at which nobody is.
   std::string misled_;
