@@ -86,7 +86,7 @@ version. The shared libraries are separate files, which you may replace with you
 
 ## Compiled into the programs
 
-These are headers with inline code, and the JavaScript of the console.
+These are headers with inline code, ICU's converters, and the JavaScript of the console.
 
 $(package_table "${inside[@]}")
 TEXT

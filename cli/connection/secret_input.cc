@@ -56,13 +56,9 @@ std::string ReadHiddenLine(int fd, const std::string& prompt) {
 }  // namespace
 
 Result<std::string> SecretIn(std::string_view content) {
-  if (content.starts_with("\xEF\xBB\xBF")) content.remove_prefix(3);
-  while (content.ends_with('\n') || content.ends_with('\r')) content.remove_suffix(1);
+  while (content.ends_with('\n')) content.remove_suffix(1);
   if (content.empty()) return Fail(Error::Kind::kInvalid, "it is empty");
-  if (content.contains('\0')) {
-    return Fail(Error::Kind::kInvalid, "it is UTF-16, or not text: save it as UTF-8");
-  }
-  if (content.contains('\n') || content.contains('\r')) {
+  if (content.contains('\n')) {
     return Fail(Error::Kind::kInvalid, "it has several lines: it must hold the secret alone");
   }
   return std::string(content);

@@ -9,7 +9,7 @@
 
 namespace weir::cli {
 
-// The one line of a file, without its line end and byte-order mark. Blanks are part of it.
+// The one line of a decoded text, without its line end. Blanks are part of it.
 Result<std::string> SecretIn(std::string_view content);
 Result<std::string> ReadSecretFile(const std::string& path);
 

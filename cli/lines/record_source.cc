@@ -9,6 +9,7 @@
 
 #include "common/base/strings.h"
 #include "common/records/limits.h"
+#include "common/text/utf8.h"
 
 namespace weir::cli {
 
@@ -62,6 +63,12 @@ bool RecordSource::ReadLine() {
   if (shape_.single_record) return lines_ == 0 && ReadAll();
   if (shape_.binary || (lines_ > 0 && !cr_ends_lines_)) return ReadUpToLf();
   if (!ReadUpToCrOrLf()) return false;
+  // Other input is not decoded, because a record need not be UTF-8.
+  if (lines_ == 0 && EncodingOf(text_) != "UTF-8") {
+    if (!in_.eof()) text_ += std::exchange(is_after_cr_, false) ? '\r' : '\n';
+    in_.rdbuf(&decoded_.emplace(std::move(text_), *in_.rdbuf()));
+    if (!ReadUpToCrOrLf()) return false;
+  }
   if (lines_ == 0 && is_after_cr_) {
     is_after_cr_ = false;
     cr_ends_lines_ = in_.peek() != '\n';
@@ -88,7 +95,14 @@ bool RecordSource::IsBlank() const {
 
 Result<bool> RecordSource::TakeLine() {
   errno = 0;
-  if (!ReadLine()) {
+  const bool has_line = ReadLine();
+  if (decoded_ && decoded_->is_malformed() && in_.eof()) {
+    over_ = true;
+    return Fail(Error::Kind::kCorrupt,
+                "the input begins as UTF-16, but line " + std::to_string(lines_ + 1) +
+                    " is not: save it as UTF-8, or take its bytes as they are with --binary");
+  }
+  if (!has_line) {
     if (is_too_long_)
       return TooLong(shape_.single_record ? "the input" : "line " + std::to_string(lines_ + 1));
     over_ = true;
@@ -99,23 +113,10 @@ Result<bool> RecordSource::TakeLine() {
   }
   ++lines_;
   if (shape_.binary || shape_.single_record) return true;
-  if (lines_ == 1) {
-    if (auto dropped = DropByteOrderMark(); !dropped) return std::unexpected(dropped.error());
-  }
+  if (lines_ == 1) text_.erase(0, text_.size() - WithoutByteOrderMark(text_).size());
   // What ends without a \n is not the end of a line.
   if (!in_.eof() && text_.ends_with('\r')) text_.pop_back();
   return true;
-}
-
-Result<void> RecordSource::DropByteOrderMark() {
-  if (text_.starts_with("\xff\xfe") || text_.starts_with("\xfe\xff")) {
-    over_ = true;
-    return Fail(Error::Kind::kCorrupt,
-                "the input is UTF-16, as Windows saves it; make it UTF-8 first (iconv -f UTF-16 -t "
-                "UTF-8), or take its bytes as they are with --binary");
-  }
-  if (text_.starts_with("\xef\xbb\xbf")) text_.erase(0, 3);
-  return {};
 }
 
 InputRecord RecordSource::Made(std::optional<std::string> key, std::string value) const {

@@ -10,6 +10,7 @@
 
 #include "client/core/record.h"
 #include "common/base/error.h"
+#include "common/text/text_file.h"
 
 namespace weir::cli {
 
@@ -45,7 +46,7 @@ struct InputShape {
   // An empty key or value is none.
   bool empty_is_null = false;
   // Every byte but the \n belongs to a record. Otherwise \r\n ends a line too, as does \r alone if
-  // the first line ends so, and a byte-order mark is left out.
+  // the first line ends so, a byte-order mark is left out, and UTF-16 becomes UTF-8.
   bool binary = false;
   // The whole input is one line, byte for byte.
   bool single_record = false;
@@ -57,7 +58,7 @@ struct InputShape {
 
 class RecordSource {
  public:
-  RecordSource(std::istream& in, InputShape shape) : in_(in), shape_(std::move(shape)) {}
+  RecordSource(std::istream& in, InputShape shape) : in_(in.rdbuf()), shape_(std::move(shape)) {}
 
   // The next record; nothing for a blank line between records, and at the end. Refused as
   // kInvalid: a line without the separator, a stanza without the field; what follows may be a
@@ -66,6 +67,8 @@ class RecordSource {
   Result<std::optional<InputRecord>> Next();
 
   bool over() const { return over_; }
+  // Some input can be read without waiting.
+  bool has_input() const { return in_.rdbuf()->in_avail() > 0; }
   // Where that begins which Next has told of last.
   int64_t line() const { return first_line_; }
 
@@ -84,10 +87,11 @@ class RecordSource {
   bool Append(std::string_view piece);
   std::unexpected<Error> TooLong(const std::string& what);
   bool IsBlank() const;
-  Result<void> DropByteOrderMark();
   InputRecord Made(std::optional<std::string> key, std::string value) const;
 
-  std::istream& in_;
+  // It is in front of the input if that is UTF-16.
+  std::optional<Utf8Buffer> decoded_;
+  std::istream in_;
   const InputShape shape_;
   std::string text_;
   std::vector<char> piece_ = std::vector<char>(64 << 10);

@@ -114,16 +114,17 @@ TEST(RecordSource, LeavesEachByteOfBinaryInput) {
   EXPECT_EQ(All("\xff\xfe", {.binary = true}), (Records{{std::nullopt, "\xff\xfe", 1}}));
 }
 
-TEST(RecordSource, SaysThatUtf16IsNoText) {
+TEST(RecordSource, DecodesUtf16UpToALineThatIsMalformed) {
+  const std::string text("\xff\xfe\n\x01\r\0\n\0z\0\r\0\n\0y\0\0\xd8", 18);
   std::vector<Error> troubles;
-  EXPECT_EQ(All(std::string("\xff\xfe"
-                            "a\0\n\0b\0",
-                            8),
-                {}, &troubles),
-            Records());
+  EXPECT_EQ(All(text, {}, &troubles), (Records{{std::nullopt, "Ċ", 1}, {std::nullopt, "z", 2}}));
   ASSERT_EQ(troubles.size(), 1u);
   EXPECT_NE(troubles[0].kind, Error::Kind::kInvalid);
-  EXPECT_NE(troubles[0].message.find("iconv"), std::string::npos);
+  EXPECT_TRUE(troubles[0].message.contains("UTF-16, but line 3 is not"));
+}
+
+TEST(RecordSource, LeavesBytesThatAreNotUtf8) {
+  EXPECT_EQ(All("caf\xe9\r\n", {}), (Records{{std::nullopt, "caf\xe9", 1}}));
 }
 
 TEST(RecordSource, SaysWhyTheInputCannotBeRead) {

@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <set>
 
-#include "cli/encoding/saved_text.h"
 #include "cli/manifest/format/rendering.h"
 #include "common/base/strings.h"
 #include "common/input/bounded_read.h"
@@ -56,7 +55,7 @@ void CheckForPruning(Manifest& manifest, const std::string& file, const std::str
                                  "this file defines nothing, and --prune would delete what it "
                                  "used to define: restore it, or remove it"});
   }
-  const std::string text = "\n" + AsUtf8WithLf(bytes);
+  const std::string text = "\n" + std::string(content);
   const size_t mark = text.find("\n" + std::string(kIncompleteMark));
   if (mark == std::string::npos) return;
   const auto line = static_cast<int>(std::ranges::count(text.substr(0, mark + 1), '\n'));
@@ -66,15 +65,15 @@ void CheckForPruning(Manifest& manifest, const std::string& file, const std::str
 }
 
 void AddFile(Manifest& manifest, const std::string& file, bool will_prune) {
-  const Result<std::string> bytes = file == kStandardInput
-                                        ? input::ReadStandardInput(input::kManifest)
-                                        : input::ReadFile(file, input::kManifest);
-  if (!bytes) return manifest.mistakes.push_back({{}, bytes.error().message});
+  const Result<std::string> content = file == kStandardInput
+                                          ? input::ReadStandardInput(input::kManifest)
+                                          : input::ReadFile(file, input::kManifest);
+  if (!content) return manifest.mistakes.push_back({{}, content.error().message});
   const size_t before = manifest.objects.size() + manifest.mistakes.size();
-  ParseInto(manifest, file, *bytes,
+  ParseInto(manifest, file, *content,
             [](const std::string& path) { return input::ReadFile(path, input::kPem); });
   const bool defines_nothing = manifest.objects.size() + manifest.mistakes.size() == before;
-  if (will_prune) CheckForPruning(manifest, file, *bytes, defines_nothing);
+  if (will_prune) CheckForPruning(manifest, file, *content, defines_nothing);
 }
 
 }  // namespace

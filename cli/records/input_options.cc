@@ -43,7 +43,7 @@ void AddInputOptions(CLI::App* command, InputShape& shape) {
   command->add_flag(
       "--binary", shape.binary,
       "Split lines only at LF, and keep all other bytes. By default CRLF also ends a line, as does "
-      "CR if the first line ends with it, and a byte-order mark is dropped");
+      "CR if the first line ends with it, a byte-order mark is dropped, and UTF-16 becomes UTF-8");
 }
 
 CLI::Option* AddTypeOption(CLI::App* command, const std::string& part,

@@ -6,7 +6,7 @@
 namespace weir::cli {
 
 InputThread::InputThread(host::Strand& strand, std::istream& in, InputShape shape)
-    : strand_(strand), in_(in), source_(in, std::move(shape)), thread_([this] { Read(); }) {
+    : strand_(strand), source_(in, std::move(shape)), thread_([this] { Read(); }) {
   thread_.detach();
 }
 
@@ -45,7 +45,7 @@ InputThread::Handful InputThread::Fill() {
       handful.records.push_back(std::move(**record));
     }
     handful.last = source_.over();
-  } while (!handful.last && bytes < kBytes && in_.rdbuf()->in_avail() > 0);
+  } while (!handful.last && bytes < kBytes && source_.has_input());
   return handful;
 }
 

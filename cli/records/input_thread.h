@@ -42,7 +42,6 @@ class InputThread {
   Handful Fill();
 
   host::Strand& strand_;
-  std::istream& in_;
   RecordSource source_;
   Taken taken_;
   std::binary_semaphore wanted_{0};

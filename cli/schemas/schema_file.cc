@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/schemas/schema_file.h"
 
-#include <google/protobuf/stubs/common.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <optional>
 
-#include "cli/encoding/saved_text.h"
 #include "cli/output/listing.h"
 #include "cli/schemas/schema_words.h"
 #include "common/base/strings.h"
 #include "common/input/bounded_read.h"
 #include "common/schema/limits.h"
 #include "common/schema/schema_json.h"
+#include "common/text/text_file.h"
 
 namespace weir::cli {
 namespace {
@@ -24,15 +22,6 @@ constexpr char kBlanks[] = " \t\n";
 
 std::unexpected<Error> Unusable(std::string why) {
   return Fail(Error::Kind::kInvalid, std::move(why));
-}
-
-// As UTF-8 with LF.
-Result<std::string> DecodedText(std::string_view bytes) {
-  std::string text = AsUtf8WithLf(bytes);
-  if (text.contains('\0') || !google::protobuf::internal::IsStructurallyValidUTF8(text)) {
-    return Unusable("it is not text in UTF-8: save it in that encoding");
-  }
-  return text;
 }
 
 // Avro's Java library accepts comments, so many files begin with a licence. Blanks take their
@@ -116,30 +105,28 @@ Result<void> SetTypeAndText(std::string text, const SchemaArguments& arguments,
   return {};
 }
 
-Result<void> SetContent(std::string_view bytes, const SchemaArguments& arguments,
+Result<void> SetContent(std::string_view text, const SchemaArguments& arguments,
                         admin::Schema& schema) {
-  auto text = DecodedText(bytes);
-  if (!text) return std::unexpected(text.error());
-  if (text->size() > schema::kSchemaBytesMax) {
+  if (text.size() > schema::kSchemaBytesMax) {
     return Unusable("a schema may have at most " + std::to_string(schema::kSchemaBytesMax) +
                     " bytes");
   }
-  return SetTypeAndText(*std::move(text), arguments, schema);
+  return SetTypeAndText(std::string(text), arguments, schema);
 }
 
 }  // namespace
 
 Result<admin::Schema> ReadSchema(const SchemaArguments& arguments) {
-  const Result<std::string> bytes = arguments.file == "-"
-                                        ? input::ReadStandardInput(input::kSchema)
-                                        : input::ReadFile(arguments.file, input::kSchema);
-  if (!bytes) return std::unexpected(bytes.error());
-  return SchemaIn(*bytes, arguments);
+  const Result<std::string> text = arguments.file == "-"
+                                       ? input::ReadStandardInput(input::kSchema)
+                                       : input::ReadFile(arguments.file, input::kSchema);
+  if (!text) return std::unexpected(text.error());
+  return SchemaIn(*text, arguments);
 }
 
-Result<admin::Schema> SchemaIn(std::string_view bytes, const SchemaArguments& arguments) {
+Result<admin::Schema> SchemaIn(std::string_view text, const SchemaArguments& arguments) {
   admin::Schema schema;
-  if (auto set = SetContent(bytes, arguments, schema); !set) {
+  if (auto set = SetContent(text, arguments, schema); !set) {
     const std::string name = arguments.file == "-" ? "standard input" : arguments.file;
     return std::unexpected(set.error().While("cannot use " + name));
   }
@@ -157,12 +144,8 @@ Result<admin::Schema> SchemaIn(std::string_view bytes, const SchemaArguments& ar
 }
 
 Result<std::string> TextOrFile(const std::string& argument) {
-  if (!argument.starts_with('@')) return DecodedText(argument);
-  const auto bytes = input::ReadFile(argument.substr(1), input::kSchema);
-  if (!bytes) return bytes;
-  auto text = DecodedText(*bytes);
-  if (!text) return std::unexpected(text.error().While("cannot use " + argument.substr(1)));
-  return text;
+  if (!argument.starts_with('@')) return DecodeText(argument);
+  return input::ReadFile(argument.substr(1), input::kSchema);
 }
 
 }  // namespace weir::cli

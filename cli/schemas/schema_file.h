@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A schema in a file as people save it: with a byte order mark, with CRLF, in UTF-16, or with
-// comments in its JSON.
+// A schema in a file as people write it, which may be with comments in its JSON.
 #pragma once
 
 #include <string>
@@ -24,8 +23,8 @@ struct SchemaArguments {
 };
 
 Result<weir::admin::v1::Schema> ReadSchema(const SchemaArguments& arguments);
-// The same for the bytes of a file that has been read.
-Result<weir::admin::v1::Schema> SchemaIn(std::string_view bytes, const SchemaArguments& arguments);
+// The same for the text of a file that has been read.
+Result<weir::admin::v1::Schema> SchemaIn(std::string_view text, const SchemaArguments& arguments);
 
 // The argument itself, or the text of @FILE.
 Result<std::string> TextOrFile(const std::string& argument);

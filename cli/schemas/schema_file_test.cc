@@ -8,8 +8,6 @@
 namespace weir::cli {
 namespace {
 
-using std::string_view_literals::operator""sv;
-
 // The type, or the error.
 std::string TypeIn(std::string_view bytes, const std::string& file = "-") {
   const auto read = SchemaIn(bytes, {.file = file});
@@ -33,8 +31,6 @@ TEST(SchemaFile, SaysWhyItCannotBeUsed) {
            {" /* */\n", "standard input: it is empty"},
            {"/* a\nb */ {,}", "line 2, column 7"},
            {R"({"id": 1, "schema": "\"int\""})", "jq -r .schema"},
-           {"\"caf\xE9\"", "UTF-8"},
-           {std::string("\xFF\xFE\x00\xD8"sv), "UTF-8"},
            {std::string(100'000, '['), "levels deep"},
            {std::string((1 << 20) + 1, 'a'), "at most 1048576 bytes"}}) {
     EXPECT_TRUE(TypeIn(bytes).contains(words)) << TypeIn(bytes);
@@ -42,15 +38,8 @@ TEST(SchemaFile, SaysWhyItCannotBeUsed) {
   EXPECT_TRUE(TypeIn("protocol P {}", "a.avdl").contains("Avro IDL"));
 }
 
-TEST(SchemaFile, IsReadAsEditorsSaveIt) {
-  const auto text_in = [](std::string_view bytes) {
-    return SchemaIn(bytes, {.file = "-"})->text();
-  };
-  EXPECT_EQ(text_in("\xEF\xBB\xBF// a\r\nmessage M {}\r"), "// a\nmessage M {}\n");
-  EXPECT_EQ(text_in("\xFF\xFE\"\0\xE9\0\xAC\x20\x3D\xD8\x00\xDE\"\0"sv),
-            "\"\u00e9\u20ac\U0001F600\"");
-  EXPECT_EQ(text_in("\xFE\xFF\0\"\0a\0\""sv), "\"a\"");
-  EXPECT_EQ(text_in(R"(/**/"a\"//b"// c)"), R"(    "a\"//b"    )");
+TEST(SchemaFile, HasBlanksInPlaceOfCommentsInJson) {
+  EXPECT_EQ(SchemaIn(R"(/**/"a\"//b"// c)", {.file = "-"})->text(), R"(    "a\"//b"    )");
 }
 
 TEST(SchemaFile, TakesReferencesToSubjectsOfAnyName) {

@@ -23,9 +23,8 @@ std::string FlagOf(std::string_view typed) {
 }
 
 std::string_view TakeLine(std::string_view& text) {
-  const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
+  const std::string_view line = text.substr(0, text.find('\n'));
   text.remove_prefix(line.size());
-  if (text.starts_with('\r')) text.remove_prefix(1);
   if (text.starts_with('\n')) text.remove_prefix(1);
   return line;
 }
@@ -110,10 +109,6 @@ std::string VariableOf(std::string_view flag) { return std::string(kPrefix) + Up
 
 Result<std::vector<Assignment>> ParseFile(const std::string& path, std::string_view text,
                                           const Names& known) {
-  if (text.contains('\0')) {
-    return Fail(Error::Kind::kInvalid, path + " is UTF-16, or no text: save it as UTF-8");
-  }
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   std::vector<Assignment> all;
   for (int number = 1; !text.empty(); ++number) {
     const std::string_view line = Trimmed(TakeLine(text));

@@ -27,7 +27,7 @@ TEST(FlagFile, IsReadAsPeopleWriteIt) {
   for (const char* text :
        {"kafka_listen=:9092", "--kafka_listen=:9092\n", " kafka-listen = :9092 # all\r\n",
         "---\nkafka_listen: ':9092'", "kafka_listen :9092\r", "WEIR_KAFKA_LISTEN=\":9092\" # all",
-        "\xEF\xBB\xBF# ports\n\nkafka.listen=:9092\t\n"}) {
+        "# ports\n\nkafka.listen=:9092\t\n"}) {
     EXPECT_EQ(Read(text), "kafka_listen[:9092]") << text;
   }
   EXPECT_EQ(Read("rack=\ndata=/a#1\nid\nrack= # none\nrack='a # b'"),
@@ -40,7 +40,6 @@ TEST(FlagFile, NamesTheLineAndWhatWasMeant) {
   EXPECT_EQ(Read("zookeeper.connect=a"),
             "f, line 1: 'zookeeper.connect' is no flag; --help lists them");
   EXPECT_THAT(Read("data=\"/a\",\"/b\""), testing::HasSubstr("around the whole value"));
-  EXPECT_THAT(Read({"i\0d\0", 4}), testing::HasSubstr("save it as UTF-8"));
 }
 
 TEST(Environment, RefusesWhatIsNearlyAFlag) {

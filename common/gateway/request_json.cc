@@ -15,6 +15,7 @@
 #include "common/gateway/readable_bytes.h"
 #include "common/http/url.h"
 #include "common/text/nearest.h"
+#include "common/text/utf8.h"
 
 namespace weir::gateway {
 namespace {
@@ -211,7 +212,7 @@ Answer<void> AddParameter(const Descriptor& type, Json& object, const std::strin
 
 Answer<MessagePointer> RequestFromJson(const Descriptor& type, std::string_view json) {
   // Editors on Windows begin a file with a byte order mark.
-  if (json.starts_with("\xEF\xBB\xBF")) json.remove_prefix(3);
+  json = WithoutByteOrderMark(json);
   const size_t first = json.find_first_not_of(" \t\r\n");
   if (first == json.npos) return ParseJson(type, "{}");
   if (json[first] != '{') return Invalid("the body must be a JSON object, such as {}");

@@ -10,8 +10,10 @@
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 
 #include "common/base/concat.h"
+#include "common/text/text_file.h"
 
 namespace weir::input {
 namespace {
@@ -56,6 +58,8 @@ Result<std::string> ReadToEnd(int fd, Limit limit) {
   std::string text;
   RETURN_IF_ERROR(Fill(fd, limit.bytes_max + 1, text));
   if (text.size() > limit.bytes_max) return TooLarge(limit);
+  if (limit.content == Content::kText) return DecodeText(std::move(text));
+  if (limit.content == Content::kTextOrBytes) return DecodeText(text).value_or(text);
   return text;
 }
 

@@ -12,7 +12,8 @@
 
 namespace weir::input {
 
-// The file may also be a pipe or a device. An error reads "cannot read PATH: reason".
+// The file may also be a pipe or a device. Text comes as UTF-8 with \n, however it was saved. An
+// error reads "cannot read PATH: reason".
 Result<std::string> ReadFile(const std::string& path, Limit limit);
 
 Result<std::string> ReadStandardInput(Limit limit);

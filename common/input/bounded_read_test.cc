@@ -24,6 +24,13 @@ TEST(BoundedRead, AcceptsAFileUpToItsLimit) {
             "cannot read " + path + ": it is larger than 99999 bytes, the limit for a test");
 }
 
+TEST(BoundedRead, DecodesOnlyText) {
+  EXPECT_EQ(ReadFile(FileWith("a\r\n"), kPem), "a\n");
+  EXPECT_EQ(ReadFile(FileWith("a\r\n"), kState), "a\r\n");
+  EXPECT_EQ(ReadFile(FileWith("0\x82\r\n"), kPem), "0\x82\r\n");
+  EXPECT_FALSE(ReadFile(FileWith("0\x82\r\n"), kConfig));
+}
+
 TEST(BoundedRead, RefusesAnEndlessFile) {
   EXPECT_EQ(ReadFile("/dev/zero", kPem).error().message,
             "cannot read /dev/zero: it is larger than 4 MiB, the limit for a PEM file");

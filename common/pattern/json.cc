@@ -12,6 +12,7 @@
 #include <limits>
 
 #include "common/pattern/json_reader.h"
+#include "common/text/utf8.h"
 
 namespace weir::pattern {
 namespace {

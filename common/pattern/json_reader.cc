@@ -4,6 +4,8 @@
 #include <charconv>
 #include <optional>
 
+#include "common/text/utf8.h"
+
 namespace weir::pattern {
 namespace {
 
@@ -22,15 +24,6 @@ std::optional<uint32_t> CodeUnitAt(std::string_view text) {
   return unit;
 }
 
-void AppendUtf8(uint32_t code, std::string& out) {
-  if (code < 0x80) return out.push_back(static_cast<char>(code));
-  const int following = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  out.push_back(static_cast<char>((0xFF80U >> following) | (code >> (6 * following))));
-  for (int shift = 6 * (following - 1); shift >= 0; shift -= 6) {
-    out.push_back(static_cast<char>(0x80 | ((code >> shift) & 0x3F)));
-  }
-}
-
 // `text` starts with a valid escape. Returns how many of its bytes were used.
 size_t AppendEscaped(std::string_view text, std::string& out) {
   const std::optional<uint32_t> first = CodeUnitAt(text);
@@ -45,11 +38,6 @@ size_t AppendEscaped(std::string_view text, std::string& out) {
 }
 
 }  // namespace
-
-std::string_view WithoutByteOrderMark(std::string_view text) {
-  constexpr std::string_view kMark = "\xEF\xBB\xBF";
-  return text.starts_with(kMark) ? text.substr(kMark.size()) : text;
-}
 
 Token JsonReader::Next() {
   if (expected_ == Expected::kNothing) return Token::kError;

@@ -12,8 +12,6 @@
 
 namespace weir::pattern {
 
-std::string_view WithoutByteOrderMark(std::string_view text);
-
 class JsonReader {
  public:
   enum class Token : uint8_t {

@@ -7,6 +7,7 @@
 
 #include "common/pattern/json_reader.h"
 #include "common/schema/limits.h"
+#include "common/text/utf8.h"
 
 namespace weir::schema {
 namespace {
@@ -43,7 +44,7 @@ Checked<void> CheckJsonBounds(std::string_view text) {
 }  // namespace
 
 Checked<Json> ParseJson(std::string_view text) {
-  text = pattern::WithoutByteOrderMark(text);
+  text = WithoutByteOrderMark(text);
   if (auto bounded = CheckJsonBounds(text); !bounded) return std::unexpected(bounded.error());
   Json json = Json::parse(text, /*cb=*/nullptr, /*allow_exceptions=*/false);
   if (json.is_discarded()) {

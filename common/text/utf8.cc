@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/text/utf8.h"
 
+#include <unicode/utf8.h>
+
+#include <array>
+
 namespace weir {
 namespace {
 
@@ -44,6 +48,13 @@ std::optional<char32_t> TakeCodePoint(std::string_view& text) {
   for (size_t i = 1; i < bytes; ++i) code = code << 6 | (text[i] & 0x3F);
   text.remove_prefix(bytes);
   return code;
+}
+
+void AppendUtf8(char32_t code, std::string& text) {
+  std::array<char, U8_MAX_LENGTH> bytes{};
+  size_t size = 0;
+  U8_APPEND_UNSAFE(bytes, size, code);
+  text.append(bytes.data(), size);
 }
 
 }  // namespace weir

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <cstring>
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace weir {
@@ -48,5 +49,13 @@ size_t CharacterBytes(std::string_view text);
 
 // Removes the first character of `text`, which is not empty. Returns nothing if it is malformed.
 std::optional<char32_t> TakeCodePoint(std::string_view& text);
+
+// A surrogate gets three bytes too, which IsUtf8 rejects.
+void AppendUtf8(char32_t code, std::string& text);
+
+inline std::string_view WithoutByteOrderMark(std::string_view text) {
+  constexpr std::string_view kMark = "\uFEFF";
+  return text.starts_with(kMark) ? text.substr(kMark.size()) : text;
+}
 
 }  // namespace weir

@@ -54,8 +54,7 @@ Result<std::string> ReadSecret(const std::string& written_path) {
   const auto content = input::ReadFile(*path, input::kSecret);
   if (!content) return Invalid(content.error().message);
   std::string secret = *content;
-  if (secret.starts_with("\xEF\xBB\xBF")) secret.erase(0, 3);
-  secret.erase(secret.find_last_not_of("\r\n") + 1);
+  secret.erase(secret.find_last_not_of('\n') + 1);
   if (!secret.empty() && secret.size() <= kSecretBytesMax) return secret;
   return Invalid(*path + " must hold 1 to " + std::to_string(kSecretBytesMax) + " bytes");
 }

@@ -186,6 +186,44 @@ class WithSecureCluster(Case):
         self.assertIn("2 brokers", self.sh("kcat -F .weir/kcat.conf -L"))
         self.sh("weir cluster health; weir cluster listeners; weir quorum status")
 
+    def test_every_reader_takes_files_as_editors_and_shells_save_them(self) -> None:
+        folder, ca, password = self.stage.folder, ".weir/certs/ca.crt", ".weir/admin.password"
+        login = f"weir topic list -b {self.node} {AT_ONCE} --user admin"
+        profiles = "mkdir -p own/weir; cp saved own/weir/profiles.yaml; XDG_CONFIG_HOME=$PWD/own"
+        matches = """--value '{"a": "é"}' --format json | jq -c '.[0].rules'"""
+        pattern = '{"value":\n{"a": ["é"]}}\n'
+        self.sh("weir topic create saved")
+        readers = [
+            ((folder / password).read_text(), f"{login} --tls-ca {ca} --password-file saved", ""),
+            ((folder / ca).read_text(), f"{login} --tls-ca saved --password-file {password}", ""),
+            ("kind: topic\nname: planned\n", "weir apply --dry-run -f - < saved", "planned"),
+            ("# é\ndta=x\n", "! weir check --config saved", "line 2: 'dta'"),
+            ("# é\ndta=x\n", "! weir-storage --config=saved", "line 2: 'dta'"),
+            ("a=é\nb=C:\\users\n", "! weir mirror check --source-config saved", "line 2 has"),
+            ("profiles:\n  a:\n    bootstrap: a:1\n", f"{profiles} weir profile list", "a:1"),
+            ('{"type":\n"int"}\n', "weir schema check s saved --type avro", "has no versions"),
+            (pattern, f"weir route test --rule saved=@saved {matches}", "[1]"),
+            (
+                f'[{{"target": "saved", "pattern": {pattern}}}]',
+                f"weir route test --rules-file saved {matches}",
+                "[1]",
+            ),
+            (
+                "é\n😀\n",
+                "t=saved-$$; weir topic create $t -p 1; cat saved | weir produce $t;"
+                r"weir verify $t saved; weir consume $t | cmp - <(printf 'é\n😀\n')",
+                "",
+            ),
+        ]
+        for text, line, words in readers:
+            windows = "\ufeff" + text.replace("\n", "\r\n")
+            marked = [windows.encode(each) for each in ("utf-8", "utf-16-le", "utf-16-be")]
+            for content in (text.encode(), *marked):
+                with self.subTest(line, start=content[:3]):
+                    (folder / "saved").write_bytes(content)
+                    self.assertIn(words, self.sh(f"exec 2>&1; {line}"))
+        self.refused(r"printf '#\n# \xe9' | weir apply -f -", 2, "line 2 is not text in UTF-8")
+
     def test_the_console_needs_tls_and_a_login(self) -> None:
         url = self.column("weir dev status", "console")[1]
         self.assertTrue(url.startswith("https://127.0.0.1:"), url)

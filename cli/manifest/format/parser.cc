@@ -362,9 +362,9 @@ bool Manifest::is_beyond_limits() const {
          mistakes.size() >= kMistakesMax;
 }
 
-void ParseInto(Manifest& manifest, const std::string& file, std::string_view bytes,
+void ParseInto(Manifest& manifest, const std::string& file, std::string_view content,
                const FileReader& read_file) {
-  const auto documents = ParseYaml(file, bytes, manifest.expanded_bytes);
+  const auto documents = ParseYaml(file, content, manifest.expanded_bytes);
   if (!documents) return manifest.mistakes.push_back(documents.error());
   for (const YamlNode& document : *documents) {
     for (const YamlNode* node : ItemsIn(document)) {

@@ -25,7 +25,7 @@ struct Manifest {
 using FileReader = std::function<Result<std::string>(const std::string& path)>;
 
 // Adds the objects of one file. Paths in it are relative to the directory of `file`.
-void ParseInto(Manifest& manifest, const std::string& file, std::string_view bytes,
+void ParseInto(Manifest& manifest, const std::string& file, std::string_view content,
                const FileReader& read_file);
 
 // The name under which the cluster lists the object.

@@ -4,6 +4,7 @@
 
 #include "cli/manifest/format/parser.h"
 #include "cli/manifest/format/rendering.h"
+#include "common/text/text_file.h"
 #include "tests/fuzz/target.h"
 
 namespace weir::fuzz {
@@ -20,7 +21,9 @@ manifest::Manifest Parsed(std::string_view text) {
 }
 
 void Feed(std::string_view input) {
-  const manifest::Manifest first = Parsed(input);
+  const auto text = DecodeText(std::string(input));
+  if (!text) return;
+  const manifest::Manifest first = Parsed(*text);
   for (const manifest::Diagnostic& mistake : first.mistakes) CHECK_GT(mistake.place.line, 0);
   if (!first.mistakes.empty()) return;
   const std::string exported = manifest::Rendered(first.objects);

@@ -27,19 +27,12 @@ std::string Normal(const std::string& text) {
   return mistakes.empty() ? Rendered(manifest.objects) : mistakes;
 }
 
-std::string InUtf16(const std::string& ascii, bool is_big_endian) {
-  std::string bytes = is_big_endian ? "\xFE\xFF" : "\xFF\xFE";
-  for (const char c : ascii) bytes += is_big_endian ? std::string{'\0', c} : std::string{c, '\0'};
-  return bytes;
-}
-
 TEST(Manifest, ReadsYamlAsPeopleSaveIt) {
   const std::string normal = "---\nkind: topic\nname: a\npartitions: 3\n";
-  const std::string crlf = "kind: topic\r\nname: a\r\npartitions: 3\r\n";
+  const std::string plain = "kind: topic\nname: a\npartitions: 3\n";
   for (const std::string& text : std::vector<std::string>{
-           crlf, "\xEF\xBB\xBF" + crlf, InUtf16(crlf, false), InUtf16(crlf, true),
-           "kind: topic\rname: a\rpartitions: 3", "# One.\n\xEF\xBB\xBF---\n" + crlf,
-           "---\n---\n# Nothing.\n---\n" + crlf + "...\n---\n",
+           "# One.\n\xEF\xBB\xBF---\n" + plain,
+           "---\n---\n# Nothing.\n---\n" + plain + "...\n---\n",
            "kind: Topic \n\t\n\t# Why.\nname:\t'a'\npartitions: \"3\" # Three.\nconfig:\n",
            R"([{"kind": "topic", "name": "a", "partitions": 3}])"}) {
     EXPECT_EQ(Normal(text), normal) << text;
@@ -122,7 +115,6 @@ TEST(Manifest, NamesTheLineOfEachMistake) {
            {topic + "config:\n  retention.ms: 1M", ":4: retention.ms cannot be '1M'"},
            {topic + "config:\n  retention.sm: 1", ":4: unknown topic config \"retention.sm\": the"},
            {topic + "config:\n\tretention.ms: 1", ":4: this line is indented with a tab"},
-           {topic + "# caf\xE9\n", ":3: this is not UTF-8"},
            {topic + "name: b", ":3: the key 'name' is already in line 2"},
            {topic + topic, ":3: the key 'kind' is already in line 1: put a line ---"},
            {topic + "---\n" + topic, ":5: topic a is already defined at dir/a.yaml:2"},

@@ -15,7 +15,6 @@
 #include <sstream>
 #include <utility>
 
-#include "cli/encoding/saved_text.h"
 #include "common/base/concat.h"
 #include "common/flags/values.h"
 #include "common/text/utf8.h"
@@ -36,7 +35,6 @@ constexpr size_t kIndicatorsMax = 2'000'000;
 // What yaml-cpp would misread without an error.
 std::optional<std::string> FlawOf(std::string_view line) {
   const auto is_control = [](unsigned char c) { return std::iscntrl(c) != 0 && c != '\t'; };
-  if (!IsUtf8(line) || line.contains('\0')) return "this is not UTF-8: save the file as UTF-8";
   if (std::ranges::any_of(line, is_control)) return "this line has a control character: remove it";
   const size_t start = line.find_first_not_of(" \t");
   if (start == std::string_view::npos || line[start] == '#') return std::nullopt;
@@ -49,15 +47,16 @@ std::optional<std::string> FlawOf(std::string_view line) {
   return std::nullopt;
 }
 
-std::expected<std::string, Diagnostic> CleanText(const std::string& file, std::string_view bytes) {
-  std::istringstream lines(AsUtf8WithLf(bytes));
+std::expected<std::string, Diagnostic> CleanText(const std::string& file,
+                                                 std::string_view content) {
+  std::istringstream lines{std::string(content)};
   std::string text;
   int number = 0;
   size_t indicators = 0;
   for (std::string line; std::getline(lines, line);) {
     ++number;
     // Files that were concatenated have a byte-order mark each.
-    if (line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
+    line.erase(0, line.size() - WithoutByteOrderMark(line).size());
     if (auto flaw = FlawOf(line)) return std::unexpected(Diagnostic{{file, number}, *flaw});
     indicators += std::ranges::count_if(line, [](char c) { return kIndicators.contains(c); });
     if (indicators > kIndicatorsMax) {
@@ -283,9 +282,9 @@ const YamlNode* YamlNode::Find(std::string_view member) const {
 }
 
 std::expected<std::vector<YamlNode>, Diagnostic> ParseYaml(const std::string& file,
-                                                           std::string_view bytes,
+                                                           std::string_view content,
                                                            size_t& expanded_bytes) {
-  const auto text = CleanText(file, bytes);
+  const auto text = CleanText(file, content);
   if (!text) return std::unexpected(text.error());
   std::istringstream input(*text);
   TreeBuilder builder(file, *text, expanded_bytes);

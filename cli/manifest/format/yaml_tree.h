@@ -36,7 +36,7 @@ inline constexpr size_t kExpandedBytesMax = size_t{256} << 20;
 // Empty documents are left out. The error quotes no value. It adds the memory of each node that it
 // builds or copies to `expanded_bytes`, and fails when that passes the limit.
 std::expected<std::vector<YamlNode>, Diagnostic> ParseYaml(const std::string& file,
-                                                           std::string_view bytes,
+                                                           std::string_view content,
                                                            size_t& expanded_bytes);
 
 }  // namespace weir::cli::manifest

@@ -11,6 +11,7 @@
 #include "cli/manifest/plan/planner.h"
 #include "cli/mirroring/source/pem_blocks.h"
 #include "common/base/strings.h"
+#include "common/text/text_file.h"
 
 namespace weir::cli::manifest {
 namespace {
@@ -168,7 +169,9 @@ std::optional<std::string> Planner::SecretOf(const Object& object, const std::st
     return std::nullopt;
   }
   auto secret = options.read_secret(reference->second);
-  if (secret) secret = key == "source-key" ? PrivateKeyIn(*secret) : SecretIn(*secret);
+  const bool is_key = key == "source-key";
+  if (secret && !is_key) secret = DecodeText(*secret);
+  if (secret) secret = is_key ? PrivateKeyIn(*secret) : SecretIn(*secret);
   if (secret) return *secret;
   const bool is_needed = options.mode == Mode::kApply;
   (is_needed ? plan.mistakes : plan.warnings)

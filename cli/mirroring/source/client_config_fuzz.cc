@@ -5,6 +5,7 @@
 #include "cli/mirroring/source/client_config.h"
 #include "cli/mirroring/source/pem_blocks.h"
 #include "cli/mirroring/source/properties.h"
+#include "common/text/text_file.h"
 #include "common/text/utf8.h"
 #include "tests/fuzz/target.h"
 
@@ -12,11 +13,12 @@ namespace weir::fuzz {
 namespace {
 
 void Feed(std::string_view input) {
-  const auto properties = cli::ParseProperties(input);
+  const std::string text = DecodeText(std::string(input)).value_or("");
+  const auto properties = cli::ParseProperties(text);
   for (const auto& [key, value] : properties.value_or(cli::Properties())) {
     CHECK(IsUtf8(value));
   }
-  if (const auto config = cli::ParseClientConfig(input); config && config->settings.password) {
+  if (const auto config = cli::ParseClientConfig(text); config && config->settings.password) {
     CHECK(config->settings.mechanism.has_value());
   }
   if (const auto certificates = cli::CertificatesIn(input)) {

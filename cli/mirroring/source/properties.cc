@@ -32,20 +32,6 @@ bool Take(std::string_view& text, std::string_view prefix) {
   return true;
 }
 
-void AppendUtf8(std::string& text, uint32_t code) {
-  const int more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  const uint32_t lead = more == 0 ? 0 : 0xFF80U >> more;
-  text += static_cast<char>(lead | code >> (6 * more));
-  for (int i = more - 1; i >= 0; --i) text += static_cast<char>(0x80 | (code >> (6 * i) & 0x3F));
-}
-
-std::string AsUtf8(std::string_view text) {
-  if (IsUtf8(text)) return std::string(text);
-  std::string converted;
-  for (const char byte : text) AppendUtf8(converted, static_cast<unsigned char>(byte));
-  return converted;
-}
-
 std::optional<uint32_t> TakeUtf16Unit(std::string_view& text) {
   if (text.size() < 4) return std::nullopt;
   uint32_t unit = 0;
@@ -73,10 +59,6 @@ char TakeEscaped(std::string_view& text) {
   return index == std::string_view::npos ? letter : "\t\n\r\f"[index];
 }
 
-bool TakeLineEnd(std::string_view& text) {
-  return Take(text, "\r\n") || Take(text, "\n") || Take(text, "\r");
-}
-
 // Reads up to one of `stops`, which include the backslash, across continued lines.
 std::optional<std::string> TakeUnescaped(std::string_view& text, std::string_view stops) {
   std::string result(TakeUntil(text, stops));
@@ -84,13 +66,13 @@ std::optional<std::string> TakeUnescaped(std::string_view& text, std::string_vie
     // Java does not continue a line with blanks after its backslash, but its writer meant that.
     std::string_view after_blanks = text;
     Skip(after_blanks, kBlanks);
-    if (TakeLineEnd(after_blanks)) {
+    if (Take(after_blanks, "\n")) {
       text = after_blanks;
       Skip(text, kBlanks);
     } else if (Take(text, "u")) {
       const auto code = TakeUnicodeEscape(text);
       if (!code) return std::nullopt;
-      AppendUtf8(result, *code);
+      AppendUtf8(*code, result);
     } else {
       result += TakeEscaped(text);
     }
@@ -116,26 +98,21 @@ std::optional<std::string> TakeJaasValue(std::string_view& text) {
 
 Result<Properties> ParseProperties(std::string_view text,
                                    std::span<const std::string_view> literal_keys) {
-  if (text.contains('\0')) {
-    return Fail(Error::Kind::kInvalid, "it is UTF-16, or not text: save it as UTF-8");
-  }
-  Take(text, "\xEF\xBB\xBF");
-  const std::string whole = AsUtf8(text);
-  std::string_view rest = whole;
+  std::string_view rest = text;
   Properties properties;
   for (Skip(rest, kWhitespace); !rest.empty(); Skip(rest, kWhitespace)) {
     if (rest.starts_with('#') || rest.starts_with('!')) {
-      TakeUntil(rest, "\r\n");
+      TakeUntil(rest, "\n");
       continue;
     }
-    const auto key = TakeUnescaped(rest, "\\=: \t\f\r\n");
+    const auto key = TakeUnescaped(rest, "\\=: \t\f\n");
     Skip(rest, kBlanks);
     if (!Take(rest, "=")) Take(rest, ":");
     const bool is_literal = key && std::ranges::count(literal_keys, *key) > 0;
-    const auto value = is_literal ? std::optional(std::string(TakeUntil(rest, "\r\n")))
-                                  : TakeUnescaped(rest, "\\\r\n");
+    const auto value = is_literal ? std::optional(std::string(TakeUntil(rest, "\n")))
+                                  : TakeUnescaped(rest, "\\\n");
     if (!key || !value) {
-      const auto line = std::count(whole.data(), rest.data(), '\n') + 1;
+      const auto line = std::count(text.data(), rest.data(), '\n') + 1;
       return Fail(Error::Kind::kInvalid,
                   "line " + std::to_string(line) +
                       " has a \\u without a character's four digits: write a backslash as \\\\");

@@ -15,7 +15,7 @@ namespace weir::cli {
 
 using Properties = std::map<std::string, std::string, std::less<>>;
 
-// The text is UTF-8, or else Latin-1. Values are UTF-8, and trimmed as Kafka trims them. In the
+// The text is as DecodeText gives it. Values are UTF-8, and trimmed as Kafka trims them. In the
 // values of `literal_keys`, a backslash stands for itself, as it does for librdkafka.
 Result<Properties> ParseProperties(std::string_view text,
                                    std::span<const std::string_view> literal_keys = {});

@@ -10,6 +10,7 @@
 #include "common/access/authentication/identity_providers.h"
 #include "common/base/strings.h"
 #include "common/input/bounded_read.h"
+#include "common/text/utf8.h"
 #include "proto/node/health.pb.h"
 
 namespace weir::access {
@@ -26,11 +27,12 @@ constexpr size_t kSecretBytesMax = 4096;
 
 Result<std::string> ReadTokenSecret(const std::string& path) {
   const std::string flag = "--delegation_token_secret_file: ";
-  const auto content = input::ReadFile(path, input::kSecret);
+  // A key may be any bytes, and decoding them would end the tokens that were signed with it.
+  const auto content = input::ReadFile(
+      path, {input::kSecret.kind, input::kSecret.bytes_max, input::Content::kBytes});
   if (!content) return Fail(Error::Kind::kInvalid, flag + content.error().message);
-  std::string secret = *content;
   // Editors differ in these, and all nodes must have the same secret.
-  if (secret.starts_with("\xEF\xBB\xBF")) secret.erase(0, 3);
+  std::string secret(WithoutByteOrderMark(*content));
   secret.erase(secret.find_last_not_of("\r\n") + 1);
   if (secret.size() >= kSecretBytesMin && secret.size() <= kSecretBytesMax) return secret;
   return Fail(Error::Kind::kInvalid, flag + path + " must hold " + std::to_string(kSecretBytesMin) +

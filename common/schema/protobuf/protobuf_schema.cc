@@ -12,7 +12,6 @@
 
 #include "common/base/concat.h"
 #include "common/base/strings.h"
-#include "common/pattern/json_reader.h"
 #include "common/schema/protobuf/compatibility.h"
 #include "common/schema/protobuf/payload/json_decoder.h"
 #include "common/schema/protobuf/payload/json_encoder.h"
@@ -22,6 +21,7 @@
 #include "common/schema/protobuf/source/linker.h"
 #include "common/schema/protobuf/source/source_printer.h"
 #include "common/schema/protobuf/source/table_builder.h"
+#include "common/text/utf8.h"
 
 namespace weir::schema::protobuf {
 namespace {
@@ -237,7 +237,7 @@ namespace weir::schema {
 Checked<SchemaPtr> ParseProtobuf(std::string_view text, std::span<const Reference> references) {
   // libprotobuf logs some mistakes besides reporting them, and a file without a syntax statement.
   const google::protobuf::LogSilencer silencer;
-  text = pattern::WithoutByteOrderMark(text);
+  text = WithoutByteOrderMark(text);
   const protobuf::Imports imports = protobuf::CollectImports(references);
   Checked<protobuf::CompiledFile> file = protobuf::IsEncodedDescriptor(text)
                                              ? protobuf::CompileDescriptor(text, imports)

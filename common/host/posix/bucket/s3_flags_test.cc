@@ -110,7 +110,7 @@ TEST(CredentialsFile, MayHaveAnyCommonForm) {
            "[other]\naws_access_key_id=no\naws_secret_access_key=no\n"
            "; a comment\n[default]\naws_access_key_id = id\naws_secret_access_key = s/+=\n",
            "[profile only]\nregion = r\naws_access_key_id=id\naws_secret_access_key=s/+=",
-           "\xEF\xBB\xBF# keys\r\nexport "
+           "# keys\r\nexport "
            "AWS_ACCESS_KEY_ID=\"id\"\r\nAWS_SECRET_ACCESS_KEY='s/+='\r\n",
            "accessKey: id\nsecretKey: s/+=\n",
            "Access key ID,Secret access key\r\nid,s/+=\r\n",
@@ -132,7 +132,7 @@ TEST(CredentialsFile, NamesItsProfilesButNoSecret) {
   EXPECT_EQ(s3::ParseCredentials(two, "b").value().access_key_id, "2");
   EXPECT_THAT(s3::ParseCredentials(two).error().message, HasSubstr("with one of: a, b"));
   for (const char* text : {"", "id:hunter2", "secret_key=hunter2", "{\"secretKey\": hunter2",
-                           "access_key=id # mine\nsecret_key=hunter2", "\xFF\xFEhunter2"}) {
+                           "access_key=id # mine\nsecret_key=hunter2"}) {
     const auto parsed = s3::ParseCredentials(text);
     ASSERT_FALSE(parsed) << text;
     EXPECT_THAT(parsed.error().message, testing::Not(HasSubstr("hunter2")));

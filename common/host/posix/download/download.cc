@@ -61,7 +61,7 @@ Result<void> CheckAuthorityFile(const std::string& path) {
   const bool is_loaded = X509_STORE_load_file(store.get(), path.c_str()) == 1;
   ERR_clear_error();
   if (is_loaded) return {};
-  return Fail(Error::Kind::kInvalid, path + " is not a readable PEM file of certificates");
+  return Fail(Error::Kind::kInvalid, path + " is not a readable PEM file of certificates in UTF-8");
 }
 
 Result<std::string> Download(const Url& url, const DownloadOptions& options,

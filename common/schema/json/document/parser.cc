@@ -189,13 +189,13 @@ std::string WithoutSpace(std::string_view json) {
 
 Checked<Value> ParseDocument(std::string_view text, ParseOptions options,
                              std::pmr::memory_resource& arena, std::pmr::memory_resource& scratch) {
-  text = pattern::WithoutByteOrderMark(text);
+  text = WithoutByteOrderMark(text);
   if (auto checked = CheckSizeAndEncoding(text); !checked) return std::unexpected(checked.error());
   return TreeBuilder(text, options, arena, scratch).Build();
 }
 
 Checked<std::string> Compact(std::string_view text) {
-  text = pattern::WithoutByteOrderMark(text);
+  text = WithoutByteOrderMark(text);
   if (auto checked = CheckSizeAndEncoding(text); !checked) return std::unexpected(checked.error());
   pattern::JsonReader reader(text);
   if (!reader.SkipValue(reader.Next()) || reader.Next() != Token::kEnd) {

@@ -451,12 +451,12 @@ bool JsonEncoder::InElement(std::string_view subscript) {
 }  // namespace
 
 std::string MessageNamedIn(const TypeTable& table, std::string_view json) {
-  return JsonEncoder(table, pattern::WithoutByteOrderMark(json)).TypeName();
+  return JsonEncoder(table, WithoutByteOrderMark(json)).TypeName();
 }
 
 Checked<std::string> EncodeMessage(const TypeTable& table, const MessageType& type,
                                    std::string_view json) {
-  json = pattern::WithoutByteOrderMark(json);
+  json = WithoutByteOrderMark(json);
   if (auto valid = CheckJsonSyntax(json); !valid) return std::unexpected(valid.error());
   const bool is_wrapped =
       type.well_known != WellKnown::kNone && MessageNamedIn(table, json) == type.name;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/pattern/json_reader.h"
+#include "common/text/utf8.h"
 
 namespace weir::search {
 namespace {
@@ -97,7 +98,7 @@ class FieldFinder {
 std::string_view JsonDocumentIn(std::string_view value) {
   constexpr size_t kFramingBytes = 5;
   if (value.size() > kFramingBytes && value.front() == '\0') value.remove_prefix(kFramingBytes);
-  return pattern::WithoutByteOrderMark(value);
+  return WithoutByteOrderMark(value);
 }
 
 bool AnyEscapedString(std::string_view value, const std::function<bool(std::string_view)>& test) {

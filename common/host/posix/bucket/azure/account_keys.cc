@@ -128,7 +128,6 @@ Result<Credentials> CredentialsFrom(const NamedValues& values, const std::string
 }
 
 Result<Credentials> ParseCredentials(std::string_view text, const std::string& account) {
-  RETURN_IF_ERROR(SkipByteOrderMark(text));
   NamedValues values;
   for (const std::string& line : LinesOf(SecretOfJson(text).value_or(std::string(text)))) {
     values.push_back(ValueOfLine(line));

@@ -14,7 +14,7 @@ TEST(AzureKeys, AreReadAsThePortalAndTheCliWriteThem) {
       "DefaultEndpointsProtocol=https;AccountName=shop;AccountKey=" + kKey +
       ";EndpointSuffix=core.windows.net";
   for (const std::string& text :
-       {kKey, "\xEF\xBB\xBF\"" + kKey + "\"\r\n",
+       {kKey, "\"" + kKey + "\"\r\n",
         "# keys\nAZURE_STORAGE_ACCOUNT=shop\nexport AZURE_STORAGE_KEY='" + kKey + "'\nOTHER=1",
         connection, "AZURE_STORAGE_CONNECTION_STRING=\"" + connection + "\"",
         R"({"connectionString": ")" + connection + "\"}",
@@ -42,8 +42,7 @@ TEST(AzureKeys, AreRefusedWithoutBeingQuoted) {
       {"AccountName=other;AccountKey=hunter22", "not for the storage account shop"},
       {"AZURE_STORAGE_KEY=hunter2", "not Base64"},
       {"AZURE_STORAGE_SAS_TOKEN=sv=hunter2", "the whole query"},
-      {"sp=rcdl&sig=hunter2", "the permissions rwdl"},
-      {"\xFF\xFEk", "UTF-16"}};
+      {"sp=rcdl&sig=hunter2", "the permissions rwdl"}};
   for (const auto& [text, words] : cases) {
     const auto keys = ParseCredentials(text, "shop");
     ASSERT_FALSE(keys) << text;

@@ -9,14 +9,6 @@
 
 namespace weir::cloud {
 
-Result<void> SkipByteOrderMark(std::string_view& text) {
-  if (text.starts_with("\xFF\xFE")) {
-    return Fail(Error::Kind::kInvalid, "it is encoded as UTF-16; save it as UTF-8");
-  }
-  text = WithoutPrefix(text, "\xEF\xBB\xBF");
-  return {};
-}
-
 std::string_view WithoutPrefix(std::string_view text, std::string_view prefix) {
   return text.starts_with(prefix) ? text.substr(prefix.size()) : text;
 }

@@ -29,8 +29,6 @@ using NamedValues = std::vector<std::pair<std::string, std::string>>;
 
 inline constexpr size_t kQuotedBytesMax = 300;
 
-// Fails unless the text is UTF-8.
-Result<void> SkipByteOrderMark(std::string_view& text);
 std::string_view WithoutPrefix(std::string_view text, std::string_view prefix);
 // Without comments, empty lines and surrounding quotes.
 std::vector<std::string> LinesOf(std::string_view text);

@@ -112,7 +112,6 @@ Result<Credentials> CredentialsFrom(const NamedValues& values) {
 }
 
 Result<Credentials> ParseCredentials(std::string_view text, const std::string& profile) {
-  RETURN_IF_ERROR(SkipByteOrderMark(text));
   const std::vector<std::string> lines = LinesOf(text);
   if (!lines.empty() && lines[0].starts_with('{')) {
     const auto values = ValuesOfJson(text);

@@ -123,7 +123,7 @@ Outcome<void> CheckSyntax(std::string_view json) {
 template <class Message>
 Outcome<Message> ReadObject(std::string_view body,
                             void (*read_member)(BodyReader&, const std::string&, Message&)) {
-  body = pattern::WithoutByteOrderMark(body);
+  body = WithoutByteOrderMark(body);
   RETURN_IF_ERROR(CheckSyntax(body));
   BodyReader in(body);
   Message message;
