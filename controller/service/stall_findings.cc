@@ -63,7 +63,9 @@ void AddStall(int32_t leader, StallCause cause, const Stall& stall, Findings& fi
   message << "node " << leader
           << (cause == StallCause::kNotServing ? " has not begun to serve as the leader of"
                                                : " has committed no record of");
-  message << " " << Joined(stall.partitions | std::views::take(kStalledNamedMax), ", ");
+  message << " "
+          << Joined(stall.partitions | std::views::take(kStalledNamedMax), ", ",
+                    Concat<decide::PartitionName>);
   if (stall.partitions.size() > kStalledNamedMax) message << " and others";
   message << " for several seconds, so ";
   if (cause == StallCause::kNotServing) {
