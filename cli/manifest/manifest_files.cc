@@ -48,7 +48,7 @@ Result<std::set<std::string>> FilesBelow(const std::string& directory) {
   return files;
 }
 
-void CheckForPruning(Manifest& manifest, const std::string& file, const std::string& bytes,
+void CheckForPruning(Manifest& manifest, const std::string& file, const std::string& content,
                      bool defines_nothing) {
   if (defines_nothing) {
     manifest.mistakes.push_back({{file, 1},
