@@ -3,6 +3,7 @@
 
 import base64
 import threading
+import uuid
 from subprocess import DEVNULL, PIPE, Popen
 from typing import Any
 
@@ -140,7 +141,7 @@ class SchemaImports(Case):
             "taken-too": "belongs to another schema",
             "hidden": "soft-deleted only here",
             "aliased": "alias of fine",
-            "cycle": "references version 1 of :.clash:cycle",
+            "cycle": "its references form a cycle",
             "huge-id": "32 bits",
             "secret": "status 403",
             "fine": "compatibility is NONE here and FULL at the source",
@@ -163,7 +164,9 @@ class SchemaImports(Case):
         self.source.add(
             "order", 1, 3, record("O", m="M"), references=uses("M", "money"), deleted=True
         )
-        self.source.add("other", 1, 4, '"int"', guid="0" * 32)
+        for subject in ("other", "other-too"):
+            guid = str(uuid.uuid5(uuid.NAMESPACE_URL, subject))
+            self.source.add(subject, 1, 4, '"int"', guid=guid)
         self.assertEqual(counts(self.copy("--context some --subject 'or*'")), [2, 0, 2])
         self.assertEqual(self.column("weir schema list :.some: --deleted", "id"), [1, 3])
         line = f"weir schema import {self.source.url} --context some"

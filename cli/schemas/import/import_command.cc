@@ -7,15 +7,12 @@
 
 #include "cli/command/dry_run.h"
 #include "cli/connection/secret_input.h"
-#include "cli/output/progress_bar.h"
 #include "cli/schemas/import/commands.h"
 #include "cli/schemas/import/importer.h"
 #include "cli/schemas/import/source_reader.h"
 #include "cli/schemas/schema_words.h"
 #include "common/base/strings.h"
 #include "common/host/endpoint.h"
-#include "common/host/posix/system_clock.h"
-#include "common/host/work.h"
 
 namespace weir::cli {
 namespace {
@@ -71,21 +68,10 @@ Result<SourceAccess> AccessOf(const Common& common, const ImportOptions& options
                       std::chrono::seconds(common.timeout_seconds)};
 }
 
-Result<schema::RegistryCopy> ReadWithProgress(const SourceAccess& access,
-                                              const ImportOptions& options) {
-  SourceClient client(access);
-  ProgressBar bar("Reading");
-  const auto show = [&](size_t done, size_t total) {
-    bar.Show(host::SystemClock().Now(), static_cast<int64_t>(done), static_cast<int64_t>(total),
-             std::to_string(done) + " of " + std::to_string(total) + " subjects");
-  };
-  return ReadSource(client, {options.subjects, !options.skips_settings}, show);
-}
-
 void PrintImport(const Common& common, const ImportReport& report) {
   const auto number = [](std::optional<int32_t> each) { return each ? Json(*each) : Json(); };
   Listing conflicts({"subject", "version", "id", "reason"});
-  for (const schema::ImportConflict& each : report.conflicts) {
+  for (const ImportConflict& each : report.conflicts) {
     conflicts.Add({each.subject, number(each.version), number(each.id), each.reason});
   }
   const bool has_failed = report.failure || conflicts.size() > 0;
@@ -128,14 +114,14 @@ host::Task<int> Import(Cluster& cluster, Common common, ImportOptions options) {
   const auto reached = co_await Ask<admin::GetSchemaSettingsResponse>(
       cluster, "Schemas/GetSchemaSettings", admin::GetSchemaSettingsRequest());
   if (!reached) co_return Complain(reached.error());
-  auto read = [&] { return ReadWithProgress(*access, options); };
-  auto source = co_await host::Computed(cluster.host.work, read);
+  SourceClient client(cluster.host.work, *access);
+  const auto source =
+      co_await ReadSource(cluster.host, client, {options.subjects, !options.skips_settings});
   if (!source) {
     co_return Complain("cannot read " + access->url.ToString() + ": " + source.error().message +
                        "; nothing was changed");
   }
-  const schema::RegistryCopy copy = schema::MovedIntoContext(*std::move(source), *context);
-  Importer importer(cluster, copy, common.dry_run);
+  Importer importer(cluster, client, *source, *context, common.dry_run);
   co_return ConcludeImport(common, co_await importer.Run());
 }
 

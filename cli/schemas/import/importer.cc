@@ -8,6 +8,8 @@
 #include "cli/schemas/schema_words.h"
 #include "common/base/concat.h"
 #include "common/base/excerpt.h"
+#include "common/base/return_if_error.h"
+#include "common/schema/import/source_documents.h"
 
 namespace weir::cli {
 namespace {
@@ -30,50 +32,58 @@ void ClearSetting(admin::SchemaSettings& settings, const std::string& key) {
 }  // namespace
 
 host::Task<ImportReport> Importer::Run() {
-  for (const schema::ImportConflict& each : copy_.unreadable) Report(each);
+  for (ImportConflict each : source_.unreadable) {
+    each.subject = schema::MovedSubject(each.subject, context_);
+    Report(std::move(each));
+  }
   co_await ListTarget();
   WarnOfOverlap();
-  co_await ReserveIds(/*is_dry_run=*/true);
-  if (!is_dry_run_) co_await ReserveIds(/*is_dry_run=*/false);
-  const std::vector<schema::SubjectVersion> order = schema::InDependencyOrder(copy_);
-  ProgressBar bar(is_dry_run_ ? "Checking" : "Importing");
-  for (size_t i = 0; i < order.size() && !report_.failure; ++i) {
-    co_await ImportVersion(order[i]);
-    bar.Show(cluster_.host.clock.Now(), static_cast<int64_t>(i + 1), std::ssize(order),
-             std::to_string(i + 1) + " of " + std::to_string(order.size()) + " versions");
-  }
-  // A version can be deleted only after those that reference it.
-  for (auto at = order.rbegin(); at != order.rend() && !report_.failure; ++at) {
-    if (matched_.contains(*at) && copy_.versions.at(*at).deleted()) co_await SoftDelete(*at);
-  }
-  for (auto at = copy_.settings.begin(); at != copy_.settings.end() && !report_.failure; ++at) {
-    co_await CopySettings(at->first, at->second);
+  co_await ReserveIds();
+  co_await CopyVersions();
+  co_await DeleteVersions();
+  for (const auto& [scope, settings] : MovedSettings()) {
+    if (report_.failure) break;
+    const Answer<void> copied = co_await CopySettings(scope, settings);
+    if (!copied) Report({.subject = scope}, copied.error());
   }
   co_return report_;
 }
 
-host::Task<void> Importer::ReserveIds(bool is_dry_run) {
-  for (const auto& [context, max_id] : copy_.max_ids) {
+template <class Response, class Request>
+host::Task<Answer<Response>> Importer::Call(std::string method, Request request) {
+  auto response = co_await Ask<Response>(cluster_, "Schemas/" + method, std::move(request));
+  call_failure_.reset();
+  if (response) co_return *std::move(response);
+  call_failure_ = response.error();
+  co_return std::unexpected(response.error().AsRefusal());
+}
+
+host::Task<void> Importer::ReserveIds() {
+  for (const auto& [context, max_id] : source_.max_ids) {
     if (report_.failure) break;
-    auto request = schema::ReservationOf(context, max_id);
-    request.set_validate_only(is_dry_run);
-    const auto reserved = co_await Ask<admin::UpdateSchemaSettingsResponse>(
-        cluster_, "Schemas/UpdateSchemaSettings", request);
-    if (reserved) own_max_ids_.emplace(context, reserved->own_max_id());
-    if (!reserved && is_dry_run == is_dry_run_)
-      Report({.subject = request.subject()}, reserved.error());
+    auto request = schema::ReservationOf(context_ + context, max_id);
+    request.set_validate_only(true);
+    auto reserved =
+        co_await Call<admin::UpdateSchemaSettingsResponse>("UpdateSchemaSettings", request);
+    if (reserved) own_max_ids_.emplace(context_ + context, reserved->own_max_id());
+    request.set_validate_only(false);
+    if (reserved && !is_dry_run_)
+      reserved =
+          co_await Call<admin::UpdateSchemaSettingsResponse>("UpdateSchemaSettings", request);
+    if (!reserved) Report({.subject = request.subject()}, reserved.error());
   }
 }
 
 // An id that both registries serve is compared, but nothing tells what the others meant there.
 void Importer::WarnOfOverlap() {
-  auto ids = target_ids_;
-  for (const auto& [key, version] : copy_.versions)
-    ids.erase({schema::ContextOfSubject(key.subject), version.id()});
-  std::erase_if(ids, [&](const auto& each) {
-    const auto max_id = copy_.max_ids.find(each.first);
-    return max_id == copy_.max_ids.end() || each.second > max_id->second;
-  });
+  std::set<std::pair<std::string, int32_t>> ids;
+  for (const auto& [context, max_id] : source_.max_ids) {
+    ids.insert(target_ids_.lower_bound({context_ + context, 0}),
+               target_ids_.upper_bound({context_ + context, max_id}));
+  }
+  for (const auto& [context, served] : source_.ids) {
+    for (const int32_t id : served) ids.erase({context_ + context, id});
+  }
   if (ids.empty()) return;
   report_.warnings.push_back(
       Concat("this cluster has ids that the source may have used too, and that this import does "
@@ -98,133 +108,153 @@ host::Task<void> Importer::ListTarget() {
   }
 }
 
-host::Task<const admin::GetSchemaSettingsResponse*> Importer::TargetSettings(std::string scope) {
-  if (!target_settings_.contains(scope)) {
-    admin::GetSchemaSettingsRequest request;
-    request.set_subject(scope);
-    auto settings = co_await Ask<admin::GetSchemaSettingsResponse>(
-        cluster_, "Schemas/GetSchemaSettings", request);
-    if (!settings) {
-      Report({.subject = scope}, settings.error());
-      co_return nullptr;
+const admin::SchemaVersion* Importer::TargetVersion(const schema::SubjectVersion& key) const {
+  const auto found = target_versions_.find(key);
+  return found == target_versions_.end() ? nullptr : &found->second;
+}
+
+host::Task<void> Importer::CopyVersions() {
+  ProgressBar bar(is_dry_run_ ? "Checking" : "Importing");
+  for (int64_t done = 0; const std::string& subject : source_.subjects) {
+    if (report_.failure) co_return;
+    const std::string here = schema::MovedSubject(subject, context_);
+    const auto listing = co_await copier_.List(subject);
+    if (!listing) {
+      Report({.subject = here}, listing.error());
+      continue;
     }
-    target_settings_[scope] = *std::move(settings);
-  }
-  co_return &target_settings_[scope];
-}
-
-host::Task<void> Importer::ImportVersion(schema::SubjectVersion key) {
-  if (co_await TargetSettings(key.subject) == nullptr) co_return;
-  if (const auto obstacle = ObstacleTo(key)) {
-    Report(ConflictOf(key, *obstacle + co_await RegisterAside(key)));
-  } else if (!is_dry_run_ || !ReferencesMissing(key)) {
-    co_await Register(key);
-  } else if (target_ids_.contains(
-                 {schema::ContextOfSubject(key.subject), copy_.versions.at(key).id()})) {
-    // The cluster cannot check it without its references. Nor can it have the same schema.
-    Report(ConflictOf(key, "the id belongs to another schema: import into a context of its own"));
-  } else {
-    matched_.insert(key);
-    ++report_.imported;
+    for (const int32_t version : listing->all) {
+      const auto copied = co_await copier_.CopyWithReferences({subject, version}, &*listing);
+      if (!copied) {
+        const auto id =
+            co_await copier_.Get(schema::VersionRoute({subject, version}), schema::ParseVersionId);
+        Report({here, version, id ? std::optional(*id) : std::nullopt}, copied.error());
+      }
+      if (report_.failure) co_return;
+      ++done;
+      bar.Show(cluster_.host.clock.Now(), done, source_.version_count,
+               Concat(done, " of ", source_.version_count, " versions"));
+    }
   }
 }
 
-std::optional<std::string> Importer::ObstacleTo(const schema::SubjectVersion& key) const {
-  const Version& wanted = copy_.versions.at(key);
-  const auto present = target_versions_.find(key);
-  auto obstacle =
-      schema::ObstacleTo(wanted, present == target_versions_.end() ? nullptr : &present->second,
-                         target_settings_.at(key.subject).own().alias());
-  return obstacle ? obstacle : ReferenceObstacleTo(key);
+host::Task<Answer<std::string>> Importer::AliasOf(std::string subject) {
+  admin::GetSchemaSettingsRequest request;
+  request.set_subject(subject);
+  CO_ASSIGN_OR_RETURN(const auto settings, co_await Call<admin::GetSchemaSettingsResponse>(
+                                               "GetSchemaSettings", request));
+  co_return settings.own().alias();
 }
 
-host::Task<std::string> Importer::RegisterAside(schema::SubjectVersion key) {
-  const Version& wanted = copy_.versions.at(key);
-  const auto present = target_versions_.find(key);
-  if (present == target_versions_.end() || present->second.id() == wanted.id() ||
-      ReferenceObstacleTo(key))
-    co_return "";
-  admin::RegisterSchemaRequest request = schema::RegistrationAsideOf(key, wanted);
-  request.set_validate_only(is_dry_run_);
-  const auto registered =
-      co_await Ask<admin::RegisterSchemaResponse>(cluster_, "Schemas/RegisterSchema", request);
-  co_return registered ? ". Meanwhile " + request.subject() + " serves the source's id" : "";
+host::Task<Answer<std::vector<admin::SchemaVersion>>> Importer::VersionsOf(std::string subject) {
+  std::vector<Version> versions;
+  const auto end = target_versions_.upper_bound({subject, INT32_MAX});
+  for (auto at = target_versions_.lower_bound({subject, 0}); at != end; ++at)
+    versions.push_back(at->second);
+  co_return versions;
 }
 
-std::optional<std::string> Importer::ReferenceObstacleTo(const schema::SubjectVersion& key) const {
-  const Version& wanted = copy_.versions.at(key);
-  // The target may have another schema under that name and number.
-  for (const auto& reference : wanted.schema().references()) {
-    const schema::SubjectVersion target = schema::ReferencedBy(key.subject, reference);
-    if (copy_.dangling.contains(target) && !target_versions_.contains(target)) continue;
-    if (!matched_.contains(target)) return "it references " + target.ToString() + ", not imported";
-  }
-  return std::nullopt;
-}
-
-bool Importer::ReferencesMissing(const schema::SubjectVersion& key) const {
-  return std::ranges::any_of(copy_.versions.at(key).schema().references(), [&](const auto& each) {
-    return !target_versions_.contains(schema::ReferencedBy(key.subject, each));
-  });
-}
-
-host::Task<void> Importer::Register(schema::SubjectVersion key) {
-  const Version& wanted = copy_.versions.at(key);
-  admin::RegisterSchemaRequest request = schema::RegistrationOf(key, wanted);
-  request.set_validate_only(is_dry_run_);
-  const auto registered =
-      co_await Ask<admin::RegisterSchemaResponse>(cluster_, "Schemas/RegisterSchema", request);
-  if (!registered) co_return Report(ConflictOf(key, ""), registered.error());
-  matched_.insert(key);
-  ++(registered->created() ? report_.imported : report_.unchanged);
-  if (!registered->warning().empty())
-    report_.warnings.push_back(key.ToString() + ": " + registered->warning());
+host::Task<Answer<void>> Importer::Register(admin::RegisterSchemaRequest request) {
+  const schema::SubjectVersion key{request.subject(), request.version()};
   const std::string context = schema::ContextOfSubject(key.subject);
-  if (wanted.id() > 0 && wanted.id() <= own_max_ids_[context] &&
-      !target_ids_.contains({context, wanted.id()})) {
+  const bool has_id = target_ids_.contains({context, request.id()});
+  // A version without a number only serves the id of one that conflicts.
+  const bool is_aside = key.version == 0;
+  const auto is_missing = [&](const auto& each) {
+    return TargetVersion(schema::ReferencedBy(key.subject, each)) == nullptr;
+  };
+  if (is_dry_run_ && !is_aside && std::ranges::any_of(request.schema().references(), is_missing)) {
+    // The cluster cannot check it without its references. Nor can it have the same schema.
+    if (has_id) {
+      co_return Refuse(ErrorCode::kInvalidRequest,
+                       "the id belongs to another schema: import into a context of its own");
+    }
+    ++report_.imported;
+    co_return Answer<void>();
+  }
+  request.set_validate_only(is_dry_run_);
+  CO_ASSIGN_OR_RETURN(const auto registered,
+                      co_await Call<admin::RegisterSchemaResponse>("RegisterSchema", request));
+  if (is_aside) co_return Answer<void>();
+  ++(registered.created() ? report_.imported : report_.unchanged);
+  if (!registered.warning().empty())
+    report_.warnings.push_back(key.ToString() + ": " + registered.warning());
+  if (request.id() > 0 && request.id() <= own_max_ids_[context] && !has_id) {
     report_.warnings.push_back(
-        "the id " + std::to_string(wanted.id()) +
+        "the id " + std::to_string(request.id()) +
         " may have been deleted permanently here; records that still carry it are now read as " +
         key.ToString());
   }
-  if (!wanted.guid().empty() && wanted.guid() != registered->version().guid()) {
+  if (!request.guid().empty() && request.guid() != registered.version().guid()) {
     ++report_.other_guids;
   }
+  co_return Answer<void>();
 }
 
-host::Task<void> Importer::SoftDelete(schema::SubjectVersion key) {
-  const auto present = target_versions_.find(key);
-  if (present != target_versions_.end() && present->second.deleted()) co_return;
-  if (!is_dry_run_) {
-    admin::DeleteSchemasRequest request;
-    request.set_subject(key.subject);
-    request.set_version(key.version);
-    const auto deleted =
-        co_await Ask<admin::DeleteSchemasResponse>(cluster_, "Schemas/DeleteSchemas", request);
-    // A call that is repeated after a lost response finds it deleted.
-    if (!deleted && deleted.error().reason != "RESOURCE_NOT_FOUND") {
-      co_return Report(ConflictOf(key, ""), deleted.error());
+// A version can be deleted only after those that reference it, so all wait for DeleteVersions.
+host::Task<Answer<void>> Importer::SoftDelete(schema::SubjectVersion key) {
+  const Version* present = TargetVersion(key);
+  if (present == nullptr || !present->deleted()) to_soft_delete_.push_back(key);
+  co_return Answer<void>();
+}
+
+host::Task<void> Importer::DeleteVersions() {
+  for (auto at = to_soft_delete_.rbegin(); at != to_soft_delete_.rend() && !report_.failure; ++at) {
+    if (!is_dry_run_) {
+      admin::DeleteSchemasRequest request;
+      request.set_subject(at->subject);
+      request.set_version(at->version);
+      const auto deleted = co_await Call<admin::DeleteSchemasResponse>("DeleteSchemas", request);
+      // A call that is repeated after a lost response finds it deleted.
+      if (!deleted && !schema::IsMiss(deleted.error())) {
+        Report({at->subject, at->version}, deleted.error());
+        continue;
+      }
     }
+    ++report_.soft_deleted;
   }
-  ++report_.soft_deleted;
 }
 
-host::Task<void> Importer::CopySettings(std::string scope, Settings wanted) {
+// In a context, the settings of the source's registry become those of each of its contexts.
+std::map<std::string, admin::SchemaSettings> Importer::MovedSettings() const {
+  if (context_.empty()) return source_.settings;
+  std::map<std::string, Settings> moved;
+  for (auto [scope, settings] : source_.settings) {
+    if (settings.has_alias()) schema::MoveMention(*settings.mutable_alias(), context_);
+    if (!scope.empty()) {
+      moved[schema::MovedSubject(scope, context_)].MergeFrom(settings);
+      continue;
+    }
+    for (const auto& [context, ids] : source_.ids)
+      moved[schema::QualifiedSubject("", context_ + context)] = settings;
+  }
+  return moved;
+}
+
+host::Task<Answer<void>> Importer::CopySettings(std::string scope, Settings wanted) {
   // A read-only subject could not get the versions that it still lacks.
   if (conflicting_subjects_.contains(scope)) wanted.clear_mode();
-  const auto* present = co_await TargetSettings(scope);
-  if (present == nullptr) co_return;
+  admin::GetSchemaSettingsRequest get;
+  get.set_subject(scope);
+  CO_ASSIGN_OR_RETURN(const auto present,
+                      co_await Call<admin::GetSchemaSettingsResponse>("GetSchemaSettings", get));
+  const auto update = [&](bool is_dry_run) {
+    admin::UpdateSchemaSettingsRequest request;
+    request.set_subject(scope);
+    *request.mutable_settings() = wanted;
+    request.set_validate_only(is_dry_run);
+    return Call<admin::UpdateSchemaSettingsResponse>("UpdateSchemaSettings", request);
+  };
   // The dry run spells the JSON of metadata and rules as the cluster stores it.
-  std::optional<Settings> spelled = co_await Update(scope, wanted, /*is_dry_run=*/true);
-  if (!spelled) co_return;
-  spelled->set_mode(wanted.mode());
+  CO_ASSIGN_OR_RETURN(auto spelled, co_await update(/*is_dry_run=*/true));
+  spelled.mutable_effective()->set_mode(wanted.mode());
   int64_t missing = 0;
   for (const std::string& key : AllSettingKeys()) {
     if (!SchemaSettingOf(wanted, key)) continue;
-    const std::string value = SchemaSettingOf(*spelled, key).value_or("");
-    const auto own = SchemaSettingOf(present->own(), key);
+    const std::string value = SchemaSettingOf(spelled.effective(), key).value_or("");
+    const auto own = SchemaSettingOf(present.own(), key);
     // A registry reports its defaults as its settings. Copies of them would conflict later.
-    const bool is_default = scope.empty() && SchemaSettingOf(present->effective(), key) == value;
+    const bool is_default = scope.empty() && SchemaSettingOf(present.effective(), key) == value;
     if (own && own != value) {
       Report({.subject = scope,
               .reason = key + " is " + Excerpt(*own, kQuotedSettingBytesMax) + " here and " +
@@ -237,40 +267,22 @@ host::Task<void> Importer::CopySettings(std::string scope, Settings wanted) {
       ++missing;
     }
   }
-  if (missing == 0) co_return;
-  if (co_await Update(scope, wanted, is_dry_run_)) report_.settings += missing;
+  if (missing > 0) CO_RETURN_IF_ERROR(co_await update(is_dry_run_));
+  report_.settings += missing;
+  co_return Answer<void>();
 }
 
-host::Task<std::optional<admin::SchemaSettings>> Importer::Update(std::string scope,
-                                                                  Settings settings,
-                                                                  bool is_dry_run) {
-  admin::UpdateSchemaSettingsRequest request;
-  request.set_subject(scope);
-  *request.mutable_settings() = std::move(settings);
-  request.set_validate_only(is_dry_run);
-  const auto updated = co_await Ask<admin::UpdateSchemaSettingsResponse>(
-      cluster_, "Schemas/UpdateSchemaSettings", request);
-  if (updated) co_return updated->effective();
-  Report({.subject = scope}, updated.error());
-  co_return std::nullopt;
-}
-
-schema::ImportConflict Importer::ConflictOf(const schema::SubjectVersion& key,
-                                            std::string reason) const {
-  return {key.subject, key.version, copy_.versions.at(key).id(), std::move(reason)};
-}
-
-void Importer::Report(schema::ImportConflict conflict) {
+void Importer::Report(ImportConflict conflict) {
   conflicting_subjects_.insert(conflict.subject);
   report_.conflicts.push_back(std::move(conflict));
 }
 
-void Importer::Report(schema::ImportConflict conflict, const client::Failure& failure) {
-  if (failure.reason != "INVALID_REQUEST" && failure.reason != "OPERATION_NOT_ATTEMPTED") {
-    report_.failure = failure;
+void Importer::Report(ImportConflict conflict, const Refusal& refusal) {
+  if (!schema::IsConflict(refusal)) {
+    report_.failure = call_failure_.value_or(client::FailureOf(refusal));
     return;
   }
-  conflict.reason = failure.message;
+  conflict.reason = refusal.message;
   Report(std::move(conflict));
 }
 

@@ -12,7 +12,8 @@
 #include <vector>
 
 #include "cli/command/cluster.h"
-#include "common/schema/import/registry_copy.h"
+#include "cli/schemas/import/source_reader.h"
+#include "common/schema_copy/schema_copier.h"
 
 namespace weir::cli {
 
@@ -23,17 +24,23 @@ struct ImportReport {
   int64_t settings = 0;
   // Versions whose GUID is not the source's.
   int64_t other_guids = 0;
-  std::vector<schema::ImportConflict> conflicts;
+  std::vector<ImportConflict> conflicts;
   std::vector<std::string> warnings;
   // Why it stopped early.
   std::optional<client::Failure> failure;
 };
 
-class Importer {
+class Importer final : private schema::LocalRegistry {
  public:
-  // `cluster` and `copy` outlive it.
-  Importer(Cluster& cluster, const schema::RegistryCopy& copy, bool is_dry_run)
-      : cluster_(cluster), copy_(copy), is_dry_run_(is_dry_run) {}
+  // The references outlive it. `client` has read `source`, which is written into `context`.
+  Importer(Cluster& cluster, SourceClient& client, const SourceOutline& source, std::string context,
+           bool is_dry_run)
+      : cluster_(cluster),
+        source_(source),
+        context_(std::move(context)),
+        is_dry_run_(is_dry_run),
+        copier_(cluster.host.work, client, *this, progress_,
+                {.context = context_, .repeats_soft_deletes = true}) {}
 
   host::Task<ImportReport> Run();
 
@@ -41,40 +48,42 @@ class Importer {
   using Version = weir::admin::v1::SchemaVersion;
   using Settings = weir::admin::v1::SchemaSettings;
 
+  host::Task<Answer<std::string>> AliasOf(std::string subject) override;
+  host::Task<Answer<std::vector<Version>>> VersionsOf(std::string subject) override;
+  host::Task<Answer<void>> Register(weir::admin::v1::RegisterSchemaRequest request) override;
+  host::Task<Answer<void>> SoftDelete(schema::SubjectVersion key) override;
+
+  template <class Response, class Request>
+  host::Task<Answer<Response>> Call(std::string method, Request request);
   host::Task<void> ListTarget();
   void WarnOfOverlap();
-  host::Task<void> ReserveIds(bool is_dry_run);
-  // It is null after a failure.
-  host::Task<const weir::admin::v1::GetSchemaSettingsResponse*> TargetSettings(std::string scope);
+  host::Task<void> ReserveIds();
+  host::Task<void> CopyVersions();
+  host::Task<void> DeleteVersions();
+  std::map<std::string, Settings> MovedSettings() const;
+  host::Task<Answer<void>> CopySettings(std::string scope, Settings wanted);
+  const Version* TargetVersion(const schema::SubjectVersion& key) const;
 
-  host::Task<void> ImportVersion(schema::SubjectVersion key);
-  std::optional<std::string> ObstacleTo(const schema::SubjectVersion& key) const;
-  std::optional<std::string> ReferenceObstacleTo(const schema::SubjectVersion& key) const;
-  // Returns what to add to the reason of its conflict.
-  host::Task<std::string> RegisterAside(schema::SubjectVersion key);
-  bool ReferencesMissing(const schema::SubjectVersion& key) const;
-  host::Task<void> Register(schema::SubjectVersion key);
-  host::Task<void> SoftDelete(schema::SubjectVersion key);
-  host::Task<void> CopySettings(std::string scope, Settings wanted);
-  host::Task<std::optional<Settings>> Update(std::string scope, Settings settings, bool is_dry_run);
-
-  schema::ImportConflict ConflictOf(const schema::SubjectVersion& key, std::string reason) const;
-  void Report(schema::ImportConflict conflict);
-  // A refusal of this one item is a conflict. Any other failure ends the import.
-  void Report(schema::ImportConflict conflict, const client::Failure& failure);
+  void Report(ImportConflict conflict);
+  // A refusal of this one item is a conflict. Any other one ends the import.
+  void Report(ImportConflict conflict, const Refusal& refusal);
 
   Cluster& cluster_;
-  const schema::RegistryCopy& copy_;
+  const SourceOutline& source_;
+  const std::string context_;
   const bool is_dry_run_;
-  // These three are what the target had before.
+  schema::SchemaCopier::Progress progress_;
+  schema::SchemaCopier copier_;
+  // These two are what the target had before.
   std::map<schema::SubjectVersion, Version> target_versions_;
   std::set<std::pair<std::string, int32_t>> target_ids_;
-  std::map<std::string, weir::admin::v1::GetSchemaSettingsResponse> target_settings_;
-  // The versions that the target has as the source does, or would have after a real run.
-  std::set<schema::SubjectVersion> matched_;
+  // Each comes after those that it references.
+  std::vector<schema::SubjectVersion> to_soft_delete_;
   std::set<std::string> conflicting_subjects_;
   // By context.
   std::map<std::string, int32_t> own_max_ids_;
+  // That of the latest call to the cluster, which says more than its refusal.
+  std::optional<client::Failure> call_failure_;
   ImportReport report_;
 };
 

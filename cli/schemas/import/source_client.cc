@@ -10,47 +10,36 @@
 namespace weir::cli {
 namespace {
 
-// Everything is held in memory until it is written.
-constexpr size_t kSourceBytesMax = 1 << 30;
+constexpr size_t kKeptReplyBytes = 128;
 constexpr std::chrono::milliseconds kFirstPause(100);
-
-bool IsPassingStatus(int status) { return status == 429 || (status >= 500 && status != 501); }
-
-Error ErrorOfStatus(int status) {
-  using enum Error::Kind;
-  const std::string what = "the source responds with status " + std::to_string(status);
-  if (status == 404 || status == 405 || status == 501) return {kNotFound, what};
-  if (status == 401) {
-    return {kUnavailable, what +
-                              ": log in with --source-user and the right password, or with "
-                              "--source-token-file"};
-  }
-  if (status == 403) return {kInvalid, what + ": give this user the right to read it"};
-  if (status / 100 == 3) {
-    return {kUnavailable, what + ": give the URL that it redirects to, which is not followed"};
-  }
-  return {IsPassingStatus(status) ? kUnavailable : kInvalid, what};
-}
 
 }  // namespace
 
-Result<std::string> SourceClient::Get(const std::string& target) {
-  auto reply = ExchangeWithRetries(target);
-  if (!reply) return std::unexpected(reply.error());
-  received_bytes_ += reply->body.size();
-  if (received_bytes_ > kSourceBytesMax) {
-    return Fail(Error::Kind::kUnavailable, "the source has sent more than " +
-                                               std::to_string(kSourceBytesMax >> 20) +
-                                               " MiB: import it in parts, with --subject");
+Refusal SourceTooLarge() {
+  return {ErrorCode::kMessageTooLarge, "the source has more than " +
+                                           std::to_string(kSourceBytesMax >> 20) +
+                                           " MiB: import it in parts, with --subject"};
+}
+
+host::Task<Answer<std::string>> SourceClient::Get(std::string route) {
+  if (!replies_.contains(route)) {
+    auto reply = co_await host::Computed(work_, [&] { return ExchangeWithRetries(route); });
+    if (!reply) co_return Refuse(ErrorCode::kNetworkException, reply.error().message);
+    kept_bytes_ += kKeptReplyBytes + route.size() + reply->body.size();
+    if (kept_bytes_ > kSourceBytesMax) co_return std::unexpected(SourceTooLarge());
+    replies_[route] = *std::move(reply);
   }
-  if (reply->status != 200) return std::unexpected(ErrorOfStatus(reply->status));
-  return std::move(reply->body);
+  const host::HttpReply& reply = replies_.at(route);
+  if (reply.status == 200) co_return reply.body;
+  Refusal refusal = schema::RefusalOfStatus(reply.status);
+  if (reply.status == 401) refusal.message += " (log in with --source-user or --source-token-file)";
+  co_return std::unexpected(refusal);
 }
 
 bool SourceClient::MayPass(const Result<host::HttpReply>& reply) const {
-  if (reply) return IsPassingStatus(reply->status);
+  if (reply) return schema::IsPassingStatus(reply->status);
   // If the first request gets no response, the URL or the authority is most likely wrong.
-  return received_bytes_ > 0 &&
+  return !replies_.empty() &&
          reply.error() != host::DocumentTooLarge(schema::kSourceResponseBytesMax).error();
 }
 

@@ -1,17 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-// GET requests to the registry that an import reads, within bounds on time and size. They block,
-// so no event loop may make them.
+// GET requests to the registry that an import reads, within bounds on time and size. It keeps each
+// response, so that a second pass reads the same registry. One request at a time.
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <utility>
 
 #include "common/base/error.h"
 #include "common/host/posix/download/http_exchange.h"
+#include "common/host/work.h"
 #include "common/http/url.h"
+#include "common/schema_copy/registries.h"
 
 namespace weir::cli {
+
+// Everything is held in memory until it is written.
+inline constexpr size_t kSourceBytesMax = 1 << 30;
+
+Refusal SourceTooLarge();
 
 struct SourceAccess {
   http::BaseUrl url;
@@ -23,21 +31,21 @@ struct SourceAccess {
   Duration timeout{};
 };
 
-class SourceClient {
+class SourceClient final : public schema::SourceRegistry {
  public:
-  explicit SourceClient(SourceAccess access) : access_(std::move(access)) {}
+  SourceClient(host::Work& work, SourceAccess access) : work_(work), access_(std::move(access)) {}
 
-  // `target` is relative to the URL. kNotFound means no such resource or route, and kInvalid
-  // another refusal of this one request. After kUnavailable, further requests are pointless.
-  Result<std::string> Get(const std::string& target);
+  host::Task<Answer<std::string>> Get(std::string route) override;
 
  private:
   bool MayPass(const Result<host::HttpReply>& reply) const;
   Result<host::HttpReply> ExchangeWithRetries(const std::string& target);
 
+  host::Work& work_;
   const SourceAccess access_;
   host::HttpSession session_;
-  size_t received_bytes_ = 0;
+  std::map<std::string, host::HttpReply> replies_;
+  size_t kept_bytes_ = 0;
 };
 
 }  // namespace weir::cli

@@ -2,21 +2,20 @@
 #include "cli/schemas/import/source_reader.h"
 
 #include <algorithm>
-#include <optional>
-#include <set>
 #include <utility>
 
+#include "cli/output/progress_bar.h"
 #include "cli/schemas/schema_words.h"
+#include "common/base/concat.h"
 #include "common/base/excerpt.h"
+#include "common/base/return_if_error.h"
 #include "common/schema/import/source_documents.h"
+#include "common/schema_copy/schema_copier.h"
 
 namespace weir::cli {
 namespace {
 
 namespace admin = weir::admin::v1;
-
-// Of subjects, of contexts and of versions.
-constexpr size_t kSourceItemsMax = 1'000'000;
 
 bool IsSelectedBy(const std::string& pattern, const std::string& subject) {
   if (!pattern.ends_with('*')) return subject == schema::QualifiedSubject(pattern);
@@ -34,229 +33,132 @@ Result<admin::SchemaSettings> ParseSettings(std::string_view body) {
   return settings;
 }
 
-class SourceWalk {
+// It has the source copied into itself, a registry that accepts everything and stays empty.
+class SourceWalk final : private schema::LocalRegistry {
  public:
-  SourceWalk(SourceClient& client, const SourceSelection& selection)
-      : client_(client), selection_(selection) {}
+  SourceWalk(host::Host host, SourceClient& client, const SourceSelection& selection)
+      : host_(host), selection_(selection), copier_(host.work, client, *this, progress_) {}
 
-  Result<schema::RegistryCopy> Run(const SubjectsRead& progress) {
-    const std::set<std::string> contexts = ListContexts();
-    const std::set<std::string> subjects = Selected(ListSubjects(contexts));
+  host::Task<Answer<SourceOutline>> Run() {
+    CO_ASSIGN_OR_RETURN(auto listed,
+                        co_await copier_.ListSubjects(kSourceBytesMax, SourceTooLarge()));
+    CO_ASSIGN_OR_RETURN(const auto subjects, Selected(std::move(listed)));
     if (selection_.subjects.empty() && selection_.has_settings) {
-      for (const std::string& context : contexts) ReadConfig(schema::QualifiedSubject("", context));
+      CO_ASSIGN_OR_RETURN(const auto contexts, co_await copier_.ListContexts());
+      for (const std::string& context : contexts)
+        CO_RETURN_IF_ERROR(co_await ReadConfig(schema::QualifiedSubject("", context)));
     }
-    size_t done = 0;
-    for (auto at = subjects.begin(); at != subjects.end() && !failure_; ++at) {
-      ReadSubject(*at);
-      progress(++done, subjects.size());
+    ProgressBar bar("Reading");
+    for (int64_t done = 0; const std::string& subject : subjects) {
+      CO_RETURN_IF_ERROR(co_await ReadSubject(subject));
+      ++done;
+      bar.Show(host_.clock.Now(), done, std::ssize(subjects),
+               Concat(done, " of ", subjects.size(), " subjects"));
     }
-    ReadReferenced();
-    ReadMaxIds();
-    if (failure_) return std::unexpected(*failure_);
-    return std::move(copy_);
+    CO_RETURN_IF_ERROR(co_await ReadMaxIds());
+    co_return std::move(outline_);
   }
 
  private:
-  void Abort(Error error) {
-    if (!failure_) failure_ = std::move(error);
-  }
-
-  void CheckCount(size_t count, const std::string& what) {
-    if (count <= kSourceItemsMax) return;
-    Abort({Error::Kind::kUnavailable,
-           "the source has more than " + std::to_string(kSourceItemsMax) + " " + what});
-  }
-
-  template <class Document>
-  Result<Document> Get(const std::string& target, Result<Document> (*parse)(std::string_view)) {
-    if (failure_) return std::unexpected(*failure_);
-    const auto body = client_.Get(target);
-    Result<Document> document = body ? parse(*body) : std::unexpected(body.error());
-    if (document) return document;
-    const Error error =
-        document.error().While("GET /" + Excerpt(target, schema::kSourceNameBytesMax));
-    if (error.kind == Error::Kind::kUnavailable) Abort(error);
-    return std::unexpected(error);
-  }
-
-  // What is not found is empty. Any other refusal is reported for `subject`.
-  template <class Document>
-  std::optional<Document> GetOf(const std::string& subject, const std::string& target,
-                                Result<Document> (*parse)(std::string_view)) {
-    auto document = Get(target, parse);
-    if (document) return *std::move(document);
-    if (document.error().kind == Error::Kind::kNotFound) return Document();
-    copy_.unreadable.push_back({.subject = subject, .reason = document.error().message});
-    return std::nullopt;
-  }
-
-  // Older registries have no contexts.
-  std::set<std::string> ListContexts() {
-    std::set<std::string> contexts = {""};
-    const auto listed = Get("contexts", schema::ParseNameList);
-    if (!listed && listed.error().kind != Error::Kind::kNotFound) Abort(listed.error());
-    for (const std::string& name : listed.value_or(std::vector<std::string>())) {
-      if (name.starts_with('.') && name != ".") contexts.insert(name);
-    }
-    CheckCount(contexts.size(), "contexts");
-    return contexts;
-  }
-
-  std::set<std::string> ListPages(const std::string& context) {
-    std::set<std::string> subjects;
-    for (size_t offset = 0, known = SIZE_MAX; subjects.size() != known;) {
-      known = subjects.size();
-      const auto page = Get(schema::SubjectsRoute(context, offset), schema::ParseNameList);
-      if (!page) {
-        Abort(page.error());
-        break;
-      }
-      for (const std::string& subject : *page) subjects.insert(schema::QualifiedSubject(subject));
-      offset += page->size();
-      CheckCount(subjects.size(), "subjects");
-    }
-    return subjects;
-  }
-
-  std::set<std::string> ListSubjects(const std::set<std::string>& contexts) {
-    std::set<std::string> subjects;
-    for (const std::string& context : contexts) {
-      subjects.merge(ListPages(context));
-      CheckCount(subjects.size(), "subjects");
-    }
-    return subjects;
-  }
-
-  std::set<std::string> Selected(std::set<std::string> subjects) {
+  Answer<std::set<std::string>> Selected(std::set<std::string> subjects) const {
     if (selection_.subjects.empty()) return subjects;
     std::set<std::string> selected;
     for (const std::string& pattern : selection_.subjects) {
       const auto matches = [&](const std::string& each) { return IsSelectedBy(pattern, each); };
       std::ranges::copy_if(subjects, std::inserter(selected, selected.end()), matches);
       if (std::ranges::any_of(subjects, matches)) continue;
-      Abort({Error::Kind::kNotFound, "no subject matches --subject " + pattern});
+      return Refuse(ErrorCode::kResourceNotFound, "no subject matches --subject " + pattern);
     }
     return selected;
   }
 
-  admin::SchemaSettings ReadConfig(const std::string& scope) {
-    const std::string target =
-        scope.empty() ? "config" : "config/" + http::PercentEncoded(scope) + kOwnOnly;
-    if (!selection_.has_settings) {
-      return Get(target, ParseSettings).value_or(admin::SchemaSettings());
-    }
-    const auto config = GetOf(scope, target, ParseSettings);
-    if (!config) return {};
-    if (config->ByteSizeLong() > 0) {
-      copy_.settings[scope] = *config;
-      copy_.settings[scope].clear_mode();
-    }
-    return *config;
+  // Settings that are not found or not readable are empty.
+  host::Task<Answer<admin::SchemaSettings>> GetSettings(std::string route, std::string scope) {
+    if (!scope.empty()) route += "/" + http::PercentEncoded(scope) + "?defaultToGlobal=false";
+    const auto settings = co_await copier_.Get(route, ParseSettings);
+    if (settings || !schema::IsConflict(settings.error())) co_return settings;
+    if (selection_.has_settings && !schema::IsMiss(settings.error()))
+      outline_.unreadable.push_back({.subject = scope, .reason = settings.error().message});
+    co_return admin::SchemaSettings();
+  }
+
+  host::Task<Answer<admin::SchemaSettings>> ReadConfig(std::string scope) {
+    CO_ASSIGN_OR_RETURN(auto config, co_await GetSettings("config", scope));
+    config.clear_mode();
+    if (selection_.has_settings && config.ByteSizeLong() > 0) outline_.settings[scope] = config;
+    co_return config;
   }
 
   // Only a subject's own lock is copied. A whole registry is read-only because of the migration,
   // and a subject in READWRITE or IMPORT would escape the mode that the target has for it.
-  void ReadMode(const std::string& subject) {
-    const auto own =
-        GetOf(subject, "mode/" + http::PercentEncoded(subject) + kOwnOnly, ParseSettings);
-    if (own && (own->mode() == admin::SchemaSettings::MODE_READONLY ||
-                own->mode() == admin::SchemaSettings::MODE_READONLY_OVERRIDE)) {
-      copy_.settings[subject].set_mode(own->mode());
+  host::Task<Answer<void>> ReadMode(std::string subject) {
+    CO_ASSIGN_OR_RETURN(const auto own, co_await GetSettings("mode", subject));
+    if (own.mode() == admin::SchemaSettings::MODE_READONLY ||
+        own.mode() == admin::SchemaSettings::MODE_READONLY_OVERRIDE) {
+      outline_.settings[subject].set_mode(own.mode());
     }
+    co_return Answer<void>();
   }
 
-  void ReadSubject(const std::string& subject) {
-    if (subject.empty() || subject.size() > schema::kSourceNameBytesMax) {
-      copy_.unreadable.push_back(
-          {.subject = Excerpt(subject, schema::kSourceNameBytesMax),
-           .reason =
-               "a subject has 1 to " + std::to_string(schema::kSourceNameBytesMax) + " bytes"});
-      return;
+  Answer<void> LeaveOut(const std::string& subject, const Refusal& refusal) {
+    if (!schema::IsConflict(refusal)) return std::unexpected(refusal);
+    outline_.settings.erase(subject);
+    outline_.unreadable.push_back(
+        {.subject = Excerpt(subject, schema::kSourceNameBytesMax), .reason = refusal.message});
+    return {};
+  }
+
+  host::Task<Answer<void>> ReadSubject(std::string subject) {
+    const auto listing = co_await copier_.List(subject);
+    if (!listing) co_return LeaveOut(subject, listing.error());
+    CO_ASSIGN_OR_RETURN(const auto config, co_await ReadConfig(subject));
+    if (!config.alias().empty()) co_return LeaveOut(subject, schema::HiddenByAlias());
+    if (selection_.has_settings) CO_RETURN_IF_ERROR(co_await ReadMode(subject));
+    outline_.subjects.push_back(subject);
+    outline_.version_count += std::ssize(listing->all);
+    for (const int32_t version : listing->all) {
+      const auto read = co_await copier_.CopyWithReferences({subject, version}, &*listing);
+      if (!read && !schema::IsConflict(read.error())) co_return read;
     }
-    // The source would respond with the versions of the other subject.
-    if (!ReadConfig(subject).alias().empty()) {
-      copy_.settings.erase(subject);
-      copy_.unreadable.push_back(
-          {.subject = subject,
-           .reason = "an alias hides its versions at the source: remove the alias there"});
-      return;
+    co_return Answer<void>();
+  }
+
+  host::Task<Answer<void>> ReadMaxIds() {
+    for (const auto& [context, ids] : progress_.ledger.ids()) {
+      const int32_t met = ids.met.empty() ? 0 : *ids.met.rbegin();
+      const auto told = co_await copier_.Get(schema::MaxIdRoute(context, met), schema::ParseMaxId);
+      if (!told && !schema::IsConflict(told.error())) co_return std::unexpected(told.error());
+      outline_.max_ids[context] = std::max(met, told.value_or(0));
     }
-    if (selection_.has_settings) ReadMode(subject);
-    // In this order, a version that is registered in between is not taken for a deleted one.
-    const auto all = GetOf(subject, schema::VersionsRoute(subject, /*includes_deleted=*/true),
-                           schema::ParseVersionList);
-    const auto live = all ? ListLive(subject) : std::nullopt;
-    if (!live) return;
-    for (const int32_t version : *all) ReadVersion({subject, version}, !live->contains(version));
+    if (outline_.max_ids.empty()) outline_.max_ids[""] = 0;
+    co_return Answer<void>();
   }
 
-  std::optional<std::set<int32_t>> ListLive(const std::string& subject) {
-    const auto live = GetOf(subject, schema::VersionsRoute(subject, /*includes_deleted=*/false),
-                            schema::ParseVersionList);
-    if (!live) return std::nullopt;
-    return std::set(live->begin(), live->end());
+  host::Task<Answer<std::string>> AliasOf(std::string /*subject*/) override { co_return ""; }
+  host::Task<Answer<std::vector<admin::SchemaVersion>>> VersionsOf(
+      std::string /*subject*/) override {
+    co_return std::vector<admin::SchemaVersion>();
+  }
+  host::Task<Answer<void>> Register(admin::RegisterSchemaRequest request) override {
+    outline_.ids[schema::ContextOfSubject(request.subject())].insert(request.id());
+    co_return Answer<void>();
+  }
+  host::Task<Answer<void>> SoftDelete(schema::SubjectVersion /*key*/) override {
+    co_return Answer<void>();
   }
 
-  void ReadVersion(const schema::SubjectVersion& key, bool is_deleted) {
-    if (failure_ || !tried_.insert(key).second) return;
-    CheckCount(tried_.size(), "versions");
-    auto version = Get(schema::VersionRoute(key), schema::ParseVersionDocument);
-    if (!version) {
-      copy_.unreadable.push_back({key.subject, key.version, {}, version.error().message});
-      if (const auto id = Get(schema::VersionRoute(key), schema::ParseVersionId)) MeetId(key, *id);
-      return;
-    }
-    MeetId(key, version->id());
-    version->set_deleted(is_deleted);
-    for (const auto& reference : version->schema().references()) {
-      referenced_.insert(schema::ReferencedBy(key.subject, reference));
-    }
-    copy_.versions[key] = *std::move(version);
-  }
-
-  void ReadReferenced() {
-    while (!referenced_.empty() && !failure_) {
-      const schema::SubjectVersion key = referenced_.extract(referenced_.begin()).value();
-      if (tried_.contains(key)) continue;
-      const auto all =
-          GetOf(key.subject, schema::VersionsRoute(key.subject, /*includes_deleted=*/true),
-                schema::ParseVersionList);
-      if (!all) continue;
-      if (std::ranges::count(*all, key.version) == 0) {
-        copy_.dangling.insert(key);
-        continue;
-      }
-      if (const auto live = ListLive(key.subject)) ReadVersion(key, !live->contains(key.version));
-    }
-  }
-
-  void MeetId(const schema::SubjectVersion& key, int32_t id) {
-    int32_t& highest = copy_.max_ids[schema::ContextOfSubject(key.subject)];
-    highest = std::max(highest, id);
-  }
-
-  void ReadMaxIds() {
-    for (auto& [context, id] : copy_.max_ids)
-      id = std::max(id, Get(schema::MaxIdRoute(context, id), schema::ParseMaxId).value_or(0));
-    if (copy_.max_ids.empty()) copy_.max_ids[""] = 0;
-  }
-
-  static constexpr char kOwnOnly[] = "?defaultToGlobal=false";
-
-  SourceClient& client_;
+  const host::Host host_;
   const SourceSelection& selection_;
-  schema::RegistryCopy copy_;
-  std::set<schema::SubjectVersion> tried_;
-  std::set<schema::SubjectVersion> referenced_;
-  // After it, no request is sent.
-  std::optional<Error> failure_;
+  schema::SchemaCopier::Progress progress_;
+  schema::SchemaCopier copier_;
+  SourceOutline outline_;
 };
 
 }  // namespace
 
-Result<schema::RegistryCopy> ReadSource(SourceClient& client, const SourceSelection& selection,
-                                        const SubjectsRead& progress) {
-  return SourceWalk(client, selection).Run(progress);
+host::Task<Answer<SourceOutline>> ReadSource(host::Host host, SourceClient& client,
+                                             SourceSelection selection) {
+  co_return co_await SourceWalk(host, client, selection).Run();
 }
 
 }  // namespace weir::cli

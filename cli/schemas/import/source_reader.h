@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a registry through the routes that Confluent's and its look-alikes have in common. It
-// blocks, so no event loop may call it.
+// Reads all that an import will write, so that a source that fails changes nothing. The schemas'
+// texts stay with the client. On the host's strand.
 #pragma once
 
-#include <cstddef>
-#include <functional>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "cli/schemas/import/source_client.h"
-#include "common/base/error.h"
+#include "common/host/host.h"
 #include "common/schema/import/registry_copy.h"
 
 namespace weir::cli {
@@ -21,9 +23,30 @@ struct SourceSelection {
   bool has_settings = true;
 };
 
-using SubjectsRead = std::function<void(size_t done, size_t total)>;
+// Why a version or a setting is not imported.
+struct ImportConflict {
+  // It is empty for the registry's settings.
+  std::string subject;
+  std::optional<int32_t> version;
+  std::optional<int32_t> id;
+  std::string reason;
+};
 
-Result<schema::RegistryCopy> ReadSource(SourceClient& client, const SourceSelection& selection,
-                                        const SubjectsRead& progress);
+// All names are the source's.
+struct SourceOutline {
+  std::vector<std::string> subjects;
+  int64_t version_count = 0;
+  // By subject, by ":.CONTEXT:", and under the empty name those of the registry.
+  std::map<std::string, weir::admin::v1::SchemaSettings> settings;
+  // The subjects and settings that the source lists, but does not give.
+  std::vector<ImportConflict> unreadable;
+  // By context, the ids of the versions that it gives.
+  std::map<std::string, std::set<int32_t>> ids;
+  // By context, the highest id that it has given out, as far as it tells.
+  std::map<std::string, int32_t> max_ids;
+};
+
+host::Task<Answer<SourceOutline>> ReadSource(host::Host host, SourceClient& client,
+                                             SourceSelection selection);
 
 }  // namespace weir::cli

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/schema/import/registry_copy.h"
 
-#include <algorithm>
-#include <set>
-#include <utility>
-
 #include "common/schema/framing.h"
 #include "common/schema/limits.h"
 
@@ -17,29 +13,6 @@ std::string_view WithoutContext(std::string_view subject) {
   if (!NamesContext(subject)) return subject;
   const size_t end = subject.find(':', 1);
   return end == std::string_view::npos ? "" : subject.substr(end + 1);
-}
-
-std::string MovedSubject(std::string_view subject, const std::string& context) {
-  return ":" + context + ContextOfSubject(subject) + ":" + std::string(WithoutContext(subject));
-}
-
-// A name without a context follows the subject that mentions it.
-void MoveMention(std::string& subject, const std::string& context) {
-  if (NamesContext(subject)) subject = MovedSubject(subject, context);
-}
-
-void HandDownSettings(RegistryCopy& copy) {
-  const auto registry = copy.settings.extract("");
-  if (registry.empty()) return;
-  std::set<std::string> scopes;
-  for (const auto& [key, version] : copy.versions) {
-    scopes.insert(QualifiedSubject("", ContextOfSubject(key.subject)));
-  }
-  for (const std::string& scope : scopes) {
-    admin::v1::SchemaSettings merged = registry.mapped();
-    merged.MergeFrom(copy.settings[scope]);
-    copy.settings[scope] = std::move(merged);
-  }
 }
 
 }  // namespace
@@ -104,49 +77,13 @@ admin::v1::UpdateSchemaSettingsRequest ReservationOf(const std::string& context,
   return request;
 }
 
-RegistryCopy MovedIntoContext(RegistryCopy copy, const std::string& context) {
-  if (context.empty()) return copy;
-  HandDownSettings(copy);
-  RegistryCopy moved{.unreadable = std::move(copy.unreadable)};
-  for (ImportConflict& each : moved.unreadable) each.subject = MovedSubject(each.subject, context);
-  for (auto& [key, version] : copy.versions) {
-    for (auto& reference : *version.mutable_schema()->mutable_references()) {
-      MoveMention(*reference.mutable_subject(), context);
-    }
-    moved.versions[{MovedSubject(key.subject, context), key.version}] = std::move(version);
-  }
-  for (auto& [scope, settings] : copy.settings) {
-    if (settings.has_alias()) MoveMention(*settings.mutable_alias(), context);
-    moved.settings[MovedSubject(scope, context)] = std::move(settings);
-  }
-  for (const auto& [own, id] : copy.max_ids) moved.max_ids[context + own] = id;
-  for (const auto& [subject, version] : copy.dangling)
-    moved.dangling.insert({MovedSubject(subject, context), version});
-  return moved;
+std::string MovedSubject(std::string_view subject, const std::string& context) {
+  if (context.empty()) return std::string(subject);
+  return ":" + context + ContextOfSubject(subject) + ":" + std::string(WithoutContext(subject));
 }
 
-std::vector<SubjectVersion> InDependencyOrder(const RegistryCopy& copy) {
-  std::map<SubjectVersion, int> awaited;
-  std::map<SubjectVersion, std::vector<SubjectVersion>> referrers;
-  std::set<SubjectVersion> ready;
-  for (const auto& [key, version] : copy.versions) {
-    for (const auto& reference : version.schema().references()) {
-      const SubjectVersion target = ReferencedBy(key.subject, reference);
-      if (!copy.versions.contains(target)) continue;
-      ++awaited[key];
-      referrers[target].push_back(key);
-    }
-    if (!awaited.contains(key)) ready.insert(key);
-  }
-  std::vector<SubjectVersion> order;
-  while (!ready.empty()) {
-    order.push_back(std::move(ready.extract(ready.begin()).value()));
-    for (const SubjectVersion& referrer : referrers[order.back()]) {
-      if (--awaited[referrer] == 0) ready.insert(awaited.extract(referrer).key());
-    }
-  }
-  for (const auto& [key, count] : awaited) order.push_back(key);
-  return order;
+void MoveMention(std::string& subject, const std::string& context) {
+  if (NamesContext(subject)) subject = MovedSubject(subject, context);
 }
 
 }  // namespace weir::schema

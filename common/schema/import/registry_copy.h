@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// What an import has read from its source, and the names and order in which it is written. Pure.
+// The names and requests with which another registry's versions are written here. Pure.
 #pragma once
 
 #include <compare>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "proto/admin/schemas.pb.h"
 
@@ -22,27 +19,6 @@ struct SubjectVersion {
 
   std::string ToString() const { return "version " + std::to_string(version) + " of " + subject; }
   auto operator<=>(const SubjectVersion&) const = default;
-};
-
-// Why a version or a setting is not imported.
-struct ImportConflict {
-  // It is empty for the registry's settings.
-  std::string subject;
-  std::optional<int32_t> version;
-  std::optional<int32_t> id;
-  std::string reason;
-};
-
-struct RegistryCopy {
-  std::map<SubjectVersion, admin::v1::SchemaVersion> versions;
-  // By subject, by ":.CONTEXT:", and under the empty name those of the registry.
-  std::map<std::string, admin::v1::SchemaSettings> settings;
-  // What the source lists, but does not give.
-  std::vector<ImportConflict> unreadable;
-  // By context, the highest id that the source has given out, as far as it tells.
-  std::map<std::string, int32_t> max_ids = {};
-  // Referenced versions that the source does not have.
-  std::set<SubjectVersion> dangling = {};
 };
 
 // It is empty for the default context, and otherwise begins with a dot.
@@ -69,10 +45,9 @@ admin::v1::RegisterSchemaRequest RegistrationAsideOf(const SubjectVersion& key,
 admin::v1::UpdateSchemaSettingsRequest ReservationOf(const std::string& context, int32_t max_id);
 
 // The default context becomes `context`, and any other one is appended to that name, because each
-// has its own ids. The registry's settings become those of these contexts.
-RegistryCopy MovedIntoContext(RegistryCopy copy, const std::string& context);
-
-// Each version comes after those that it references. The members of a cycle come last.
-std::vector<SubjectVersion> InDependencyOrder(const RegistryCopy& copy);
+// has its own ids. An empty `context` moves nothing.
+std::string MovedSubject(std::string_view subject, const std::string& context);
+// A name without a context follows the subject that mentions it.
+void MoveMention(std::string& subject, const std::string& context);
 
 }  // namespace weir::schema

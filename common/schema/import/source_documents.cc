@@ -104,6 +104,24 @@ std::string UsesRoute(const std::string& context, int32_t id) {
   return "schemas/ids/" + std::to_string(id) + "/versions?deleted=true" + InContext(context);
 }
 
+bool IsPassingStatus(int status) { return status == 429 || (status >= 500 && status != 501); }
+
+Refusal RefusalOfStatus(int status) {
+  const std::string what =
+      "the source's schema registry responds with status " + std::to_string(status);
+  if (status == 404 || status == 405 || status == 501) return {ErrorCode::kResourceNotFound, what};
+  if (status == 401) {
+    return {ErrorCode::kSaslAuthenticationFailed, what + ": give its user and the right password"};
+  }
+  if (status == 403) return {ErrorCode::kInvalidRequest, what + ": let the user read it"};
+  if (status / 100 == 3) {
+    return {ErrorCode::kNetworkException,
+            what + ": give the URL that it redirects to, which is not followed"};
+  }
+  return {IsPassingStatus(status) ? ErrorCode::kNetworkException : ErrorCode::kInvalidRequest,
+          what};
+}
+
 Result<std::vector<std::string>> ParseNameList(std::string_view body) {
   const Json list = DocumentIn(body);
   if (!list.is_array()) return NotA("a JSON list of names");

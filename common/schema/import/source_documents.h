@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/error.h"
+#include "common/base/error_code.h"
 #include "common/schema/import/registry_copy.h"
 #include "proto/admin/schemas.pb.h"
 
@@ -27,6 +28,11 @@ std::string VersionsRoute(const std::string& subject, bool includes_deleted);
 std::string VersionRoute(const SubjectVersion& key);
 std::string MaxIdRoute(const std::string& context, int32_t any_id);
 std::string UsesRoute(const std::string& context, int32_t id);
+
+// The same request may succeed later.
+bool IsPassingStatus(int status);
+// What a status other than 200 means, in the codes of SourceRegistry::Get.
+Refusal RefusalOfStatus(int status);
 
 // GET /subjects and GET /contexts.
 Result<std::vector<std::string>> ParseNameList(std::string_view body);

@@ -10,24 +10,6 @@
 #include "common/schema/import/source_documents.h"
 
 namespace weir::mirror {
-namespace {
-
-Refusal RefusalOfStatus(int status) {
-  const std::string what =
-      "the source's schema registry responds with status " + std::to_string(status);
-  if (status == 404 || status == 405 || status == 501) return {ErrorCode::kResourceNotFound, what};
-  if (status == 401) {
-    return {ErrorCode::kSaslAuthenticationFailed, what + ": give its user and the right password"};
-  }
-  if (status == 403) return {ErrorCode::kInvalidRequest, what + ": let the user read it"};
-  if (status / 100 == 3) {
-    return {ErrorCode::kNetworkException, what + ": give the URL that it redirects to"};
-  }
-  const bool is_passing = status == 429 || status >= 500;
-  return {is_passing ? ErrorCode::kNetworkException : ErrorCode::kInvalidRequest, what};
-}
-
-}  // namespace
 
 host::Task<Answer<std::string>> GetFromRegistry(host::Host host, admin::v1::MirrorSource source,
                                                 admin::v1::MirrorSecrets secrets,
@@ -52,7 +34,7 @@ host::Task<Answer<std::string>> GetFromRegistry(host::Host host, admin::v1::Mirr
     co_return Refuse(ErrorCode::kNetworkException,
                      "cannot read the source's schema registry: " + response.error().message);
   }
-  if (response->status != 200) co_return std::unexpected(RefusalOfStatus(response->status));
+  if (response->status != 200) co_return std::unexpected(schema::RefusalOfStatus(response->status));
   co_return std::move(response->body);
 }
 

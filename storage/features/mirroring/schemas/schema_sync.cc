@@ -9,13 +9,13 @@
 
 #include "common/security/identity.h"
 #include "storage/features/mirroring/schemas/registry_request.h"
-#include "storage/features/mirroring/schemas/schema_copier.h"
+#include "storage/features/mirroring/schemas/schema_round.h"
 #include "storage/shard/call_own.h"
 
 namespace weir::mirror {
 
 struct SchemaSyncState {
-  SchemaCopier::Progress progress;
+  schema::SchemaCopier::Progress progress;
   // The topics that were being promoted in the last round.
   std::set<TopicId> promoting;
 };
@@ -44,7 +44,7 @@ Answer<void> CheckCopying(const Link& link) {
   return Refuse(ErrorCode::kRequestTimedOut, "the mirror has stopped copying schemas");
 }
 
-class HttpRegistry final : public SourceRegistry {
+class HttpRegistry final : public schema::SourceRegistry {
  public:
   HttpRegistry(const Link& link, bool is_copying) : link_(link), is_copying_(is_copying) {}
 
@@ -72,7 +72,7 @@ host::Task<Answer<Response>> CallAsMirror(const storage::ShardCore* core, std::s
   co_return co_await storage::CallOwn(core, caller, method, std::move(request));
 }
 
-class OwnRegistry : public LocalRegistry {
+class OwnRegistry : public MirroredRegistry {
  public:
   explicit OwnRegistry(const Link& link) : link_(link) {}
 
@@ -196,8 +196,8 @@ host::Task<Answer<int32_t>> SyncSchemas(Link link, std::shared_ptr<SchemaSyncSta
   state->promoting = std::move(promoting);
 
   HttpRegistry source(link, /*is_copying=*/true);
-  SchemaCopier copier(link.core->host, source, local, state->progress);
-  co_return co_await copier.Run();
+  SchemaRound copying(link.core->host, source, local, state->progress);
+  co_return co_await copying.Run();
 }
 
 host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max) {
@@ -206,10 +206,10 @@ host::Task<Answer<int32_t>> CompareSchemas(Link link, Duration time_max) {
   ReadOnlyRegistry local(link);
   CO_RETURN_IF_ERROR(co_await local.CheckUsable());
   HttpRegistry source(link, /*is_copying=*/false);
-  SchemaCopier::Progress progress;
+  schema::SchemaCopier::Progress progress;
   while (true) {
-    SchemaCopier copier(host, source, local, progress);
-    Answer<int32_t> round = co_await copier.Run();
+    SchemaRound copying(host, source, local, progress);
+    Answer<int32_t> round = co_await copying.Run();
     const bool goes_on = !round && round.error().code == ErrorCode::kRequestTimedOut &&
                          progress.ledger.due_count() > 0;
     if (!goes_on || host.clock.Now() >= deadline) co_return round;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/features/mirroring/schemas/schema_ledger.h"
+#include "common/schema_copy/schema_ledger.h"
 
 #include <algorithm>
 
 #include "common/base/excerpt.h"
 
-namespace weir::mirror {
+namespace weir::schema {
 namespace {
 
 constexpr size_t kReportedConflictsMax = 3;
@@ -27,7 +27,7 @@ void SchemaLedger::SetSubjects(const std::set<std::string>& listed) {
     const auto [entry, is_new] = subjects_.try_emplace(subject);
     if (is_new) due_.insert(subject);
     listed_bytes_ += BytesOf(subject) + entry->second.copied.size() * kCopiedVersionBytes;
-    contexts.insert(schema::ContextOfSubject(subject));
+    contexts.insert(ContextOfSubject(subject));
   }
   std::erase_if(ids_, [&](const auto& entry) { return !contexts.contains(entry.first); });
   for (const auto& [context, ids] : ids_) {
@@ -87,19 +87,19 @@ void SchemaLedger::FinishSubject(const std::string& subject, const std::set<int3
   }
 }
 
-bool SchemaLedger::IsCopied(const schema::SubjectVersion& key) const {
+bool SchemaLedger::IsCopied(const SubjectVersion& key) const {
   const auto entry = subjects_.find(key.subject);
   return entry != subjects_.end() && std::ranges::binary_search(entry->second.copied, key.version);
 }
 
-void SchemaLedger::MarkCopied(const schema::SubjectVersion& key) {
+void SchemaLedger::MarkCopied(const SubjectVersion& key) {
   if (IsCopied(key)) return;
   std::vector<int32_t>& copied = Entry(key.subject).copied;
   copied.insert(std::ranges::lower_bound(copied, key.version), key.version);
   added_bytes_ += kCopiedVersionBytes;
 }
 
-void SchemaLedger::Doubt(const schema::SubjectVersion& key) {
+void SchemaLedger::Doubt(const SubjectVersion& key) {
   std::erase(Entry(key.subject).copied, key.version);
 }
 
@@ -128,4 +128,4 @@ Answer<int32_t> SchemaLedger::Summary() const {
   return Refuse(ErrorCode::kInvalidRequest, std::move(message));
 }
 
-}  // namespace weir::mirror
+}  // namespace weir::schema

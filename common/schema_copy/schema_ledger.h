@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a mirror knows of its source's schemas between two rounds: which versions are here, and
-// which subjects to read next. It holds no schema's text.
+// What is known of a source's schemas: which versions are here, and which subjects a mirror reads
+// next. It holds no schema's text.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@
 #include "common/base/error_code.h"
 #include "common/schema/import/registry_copy.h"
 
-namespace weir::mirror {
+namespace weir::schema {
 
 class SchemaLedger {
  public:
@@ -42,9 +42,9 @@ class SchemaLedger {
   void FinishSubject(const std::string& subject, const std::set<int32_t>& versions,
                      const std::string& conflict);
 
-  bool IsCopied(const schema::SubjectVersion& key) const;
+  bool IsCopied(const SubjectVersion& key) const;
   // It was copied, had the same digest when it was last read, and needs only its id compared.
-  bool IsUnchanged(const schema::SubjectVersion& key, size_t digest) {
+  bool IsUnchanged(const SubjectVersion& key, size_t digest) {
     Subject& entry = Entry(key.subject);
     return entry.revisited == key.version && entry.latest_digest == digest;
   }
@@ -52,12 +52,12 @@ class SchemaLedger {
     Entry(subject).latest_digest = digest;
   }
   // A later version than the source's `latest` was copied.
-  bool HasShrunk(const schema::SubjectVersion& latest) {
+  bool HasShrunk(const SubjectVersion& latest) {
     return Entry(latest.subject).revisited > latest.version;
   }
-  void MarkCopied(const schema::SubjectVersion& key);
+  void MarkCopied(const SubjectVersion& key);
   // It is compared with the source's again.
-  void Doubt(const schema::SubjectVersion& key);
+  void Doubt(const SubjectVersion& key);
   void DoubtAll(const std::string& subject);
 
   void MeetId(const std::string& context, int32_t id);
@@ -95,4 +95,4 @@ class SchemaLedger {
   size_t added_bytes_ = 0;
 };
 
-}  // namespace weir::mirror
+}  // namespace weir::schema

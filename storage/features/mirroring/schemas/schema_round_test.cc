@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/features/mirroring/schemas/schema_copier.h"
+#include "storage/features/mirroring/schemas/schema_round.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -37,7 +37,7 @@ std::string Member(const SubjectVersion& key) {
   return R"("subject":")" + key.subject + R"(","version":)" + std::to_string(key.version);
 }
 
-class FakeSource final : public SourceRegistry {
+class FakeSource final : public schema::SourceRegistry {
  public:
   host::Task<Answer<std::string>> Get(std::string route) override {
     co_await host::Sleep(*host, latency);
@@ -90,7 +90,7 @@ class FakeSource final : public SourceRegistry {
   std::map<std::string, std::string> documents_;
 };
 
-class FakeLocal final : public LocalRegistry {
+class FakeLocal final : public MirroredRegistry {
  public:
   host::Task<Answer<std::string>> AliasOf(std::string subject) override {
     co_return subject == aliased ? "other" : "";
@@ -161,10 +161,10 @@ class SchemaCopying : public testing::Test {
   Answer<int32_t> Round() {
     source_.Publish();
     source_.requests = local_.writes = 0;
-    SchemaCopier copier(*source_.host, source_, local_, progress_);
+    SchemaRound copying(*source_.host, source_, local_, progress_);
     std::optional<Answer<int32_t>> result;
     source_.host->strand.Post([&] {
-      host::Spawn<Answer<int32_t>>(copier.Run(), [&](Answer<int32_t> ended) { result = ended; });
+      host::Spawn<Answer<int32_t>>(copying.Run(), [&](Answer<int32_t> ended) { result = ended; });
     });
     EXPECT_TRUE(world_.RunUntil([&] { return result.has_value(); }, std::chrono::minutes(1)));
     return result.value_or(-1);
@@ -190,7 +190,7 @@ class SchemaCopying : public testing::Test {
   sim::World world_{1};
   FakeSource source_;
   FakeLocal local_;
-  SchemaCopier::Progress progress_;
+  schema::SchemaCopier::Progress progress_;
 };
 
 TEST_F(SchemaCopying, KeepsIdsContextsReferencesAndSoftDeletions) {

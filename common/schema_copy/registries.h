@@ -9,7 +9,15 @@
 #include "common/host/task.h"
 #include "common/schema/import/registry_copy.h"
 
-namespace weir::mirror {
+namespace weir::schema {
+
+inline bool IsMiss(const Refusal& refusal) { return refusal.code == ErrorCode::kResourceNotFound; }
+
+// Such an error concerns one item, and the others are still copied.
+inline bool IsConflict(const Refusal& refusal) {
+  return IsMiss(refusal) || refusal.code == ErrorCode::kInvalidRequest ||
+         refusal.code == ErrorCode::kOperationNotAttempted;
+}
 
 class SourceRegistry {
  public:
@@ -31,10 +39,9 @@ class LocalRegistry {
   virtual host::Task<Answer<std::vector<admin::v1::SchemaVersion>>> VersionsOf(
       std::string subject) = 0;
   virtual host::Task<Answer<void>> Register(admin::v1::RegisterSchemaRequest request) = 0;
-  virtual host::Task<Answer<void>> SoftDelete(schema::SubjectVersion key) = 0;
-  virtual host::Task<Answer<void>> ReserveIds(std::string context, int32_t max_id) = 0;
-  // Whether this mirror has copied the version, so that it may replace it.
-  virtual bool IsOwnCopy(const admin::v1::SchemaVersion& version) const = 0;
+  virtual host::Task<Answer<void>> SoftDelete(SubjectVersion key) = 0;
+  // Whether the version came from this source, and may be replaced.
+  virtual bool IsOwnCopy(const admin::v1::SchemaVersion& /*version*/) const { return false; }
 };
 
-}  // namespace weir::mirror
+}  // namespace weir::schema
