@@ -55,6 +55,12 @@ void MarkStale(Message& message, std::string_view field, int64_t age_ms, std::st
   caveat.set_age_ms(std::max(caveat.age_ms(), age_ms));
 }
 
+// A count of 0 says that all is well, so an old or partial one is as good as unknown.
+template <class Message>
+bool IsUnfoundedZero(const Message& message, std::string_view field, int64_t value) {
+  return value <= 0 && (HasCaveat(message, field, kStale) || HasCaveat(message, field, kPartial));
+}
+
 // Gives `field` of `total` the caveats that the field of that name has in `part`.
 template <class Total, class Part>
 void InheritCaveats(Total& total, const Part& part, std::string_view field) {

@@ -32,13 +32,10 @@ inline void AddLagCaveats(const SourceContact& contact, admin::v1::MirrorPartiti
   }
 }
 
-// A lag of 0 says that nothing is missing, so an old or partial one must not be shown. Call this
-// after a sum has inherited the message's caveats.
+// Call this after a sum has inherited the message's caveats.
 template <class Message>
 void HideUnfoundedZero(Message& message) {
-  if (message.lag() > 0) return;
-  if (api::HasCaveat(message, "lag", api::kStale) ||
-      api::HasCaveat(message, "lag", api::kPartial)) {
+  if (api::IsUnfoundedZero(message, "lag", message.lag())) {
     api::AddCaveat(message, "lag", api::kUnknown,
                    "The source may have records that the copy lacks.");
   }

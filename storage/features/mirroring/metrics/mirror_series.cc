@@ -48,8 +48,7 @@ void PutLag(Sheet& sheet, const std::string& mirror, const ReadCopiesResponse& c
     const Labels labels = telemetry::WithPartition({{"mirror", mirror}, {"topic", topic->name}},
                                                    PartitionIndex(partition.partition()), detail);
     longest_ms[labels] = std::max(longest_ms[labels], partition.lag_ms());
-    const bool is_stale = api::HasCaveat(partition, "lag", api::kStale);
-    if (partition.lag() < 0 || (partition.lag() == 0 && is_stale)) {
+    if (partition.lag() < 0 || api::IsUnfoundedZero(partition, "lag", partition.lag())) {
       ++unknown_count;
       sheet.Caveat("weir_mirror_lag_records", api::kUnknown, labels);
       continue;

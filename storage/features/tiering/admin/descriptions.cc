@@ -165,8 +165,7 @@ void QualifyDamagedCount(const metadata::Image& image, Bucket& bucket) {
     api::AddCaveat(bucket, kDamagedCount, api::kPartial,
                    "The nodes that did not respond may know of damaged objects.");
   }
-  // "At least 0" would read as good news.
-  if (bucket.damaged_object_count() > 0) return;
+  if (!api::IsUnfoundedZero(bucket, kDamagedCount, bucket.damaged_object_count())) return;
   for (admin::v1::Caveat& caveat : *bucket.mutable_caveats()) {
     if (caveat.field() == kDamagedCount) caveat.set_kind(std::string(api::kUnknown));
   }
