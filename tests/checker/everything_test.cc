@@ -120,6 +120,24 @@ TEST(Liveness, FindsWhatDoesNotComeBack) {
   EXPECT_NE(wrong.front().find("not whole again 10 s after the last fault"), std::string::npos);
 }
 
+TEST(Liveness, AllowsEachMarkItsDocumentedTime) {
+  metadata::Image marked;
+  marked.nodes.Set(NodeId(1), {.id = NodeId(1), .is_isolated = true});
+  Probations probations;
+  Instant now;
+  EXPECT_EQ(probations.LongestSince(now), seconds(0));
+  for (const int expected : {10, 20, 40, 80, 160, 300, 300}) {
+    probations.Look(marked, now);
+    probations.Look(marked, now);
+    EXPECT_EQ(probations.LongestSince(now + seconds(1)), seconds(expected));
+    probations.Look({}, now);
+    EXPECT_EQ(probations.LongestSince(now), seconds(expected));
+    EXPECT_EQ(probations.LongestSince(now + seconds(1)), seconds(0));
+  }
+  probations.Look(marked, now + std::chrono::minutes(10));
+  EXPECT_EQ(probations.LongestSince(now), seconds(10));
+}
+
 TEST(Liveness, FindsAPartitionThatTakesNoRecord) {
   Fixture f(1);
   f.producing->End();

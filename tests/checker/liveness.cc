@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/checker/liveness.h"
 
+#include <algorithm>
 #include <sstream>
 
 #include "client/driver/producer.h"
 #include "common/metadata/internal_topics.h"
 #include "controller/controller.h"
+#include "controller/decide/degradation.h"
 
 namespace weir::checker {
 namespace {
@@ -96,14 +98,45 @@ std::string Seconds(Duration time) {
 
 }  // namespace
 
+void Probations::Look(const metadata::Image& image, Instant now) {
+  using decide::Degradation;
+  const auto note = [&](const decide::Place& place) {
+    const auto [entry, is_first] = marks_.try_emplace(place);
+    Mark& mark = entry->second;
+    if (!is_first && !mark.cleared_at) return;
+    const bool is_relapse = !is_first && now - *mark.cleared_at < Degradation::kRelapseWithin;
+    mark = {is_relapse ? std::min(2 * mark.probation, Degradation::kProbationMax)
+                       : Degradation::kProbationMin};
+  };
+  for (const auto& [id, node] : image.nodes) {
+    if (node.is_isolated) note({id, DirectoryId()});
+    for (const DirectoryId& directory : node.slow_directories) note({id, directory});
+  }
+  for (auto& [place, mark] : marks_) {
+    if (!mark.cleared_at && !place.IsMarkedIn(image)) mark.cleared_at = now;
+  }
+}
+
+Duration Probations::LongestSince(Instant since) const {
+  Duration longest{};
+  for (const auto& [place, mark] : marks_) {
+    if (mark.cleared_at.value_or(since) >= since) longest = std::max(longest, mark.probation);
+  }
+  return longest;
+}
+
 std::vector<std::string> RecoverWithin(cluster::Cluster& cluster, Duration time,
                                        std::map<std::string, History>& histories,
-                                       const std::set<std::string>& judged_elsewhere) {
-  Instant end = cluster.world().now() + time;
-  if (!cluster.RunUntilHealthy(time)) {
+                                       const std::set<std::string>& judged_elsewhere,
+                                       const Probations& probations) {
+  const Instant start = cluster.world().now();
+  const bool is_whole = cluster.RunUntilHealthy(time);
+  const Duration probation = probations.LongestSince(start);
+  time += probation;
+  if (!is_whole && !cluster.RunUntilHealthy(probation)) {
     return {"not whole again " + Seconds(time) + " after the last fault: " + cluster.Ailments()};
   }
-  Duration left = end - cluster.world().now();
+  Duration left = start + time - cluster.world().now();
   Probe probe(cluster, left, histories);
   const metadata::Image image = cluster.active()->machine().committed();
   for (const auto& [id, partition] : image.partitions) {

@@ -11,7 +11,6 @@
 #include "client/driver/admin.h"
 #include "common/base/concat.h"
 #include "controller/controller.h"
-#include "tests/checker/liveness.h"
 #include "tests/cluster/security_admin.h"
 #include "tests/scenario/queue_statement.h"
 
@@ -203,6 +202,7 @@ void Scenario::MakeCluster(const Words& words) {
   everything_ = std::make_unique<checker::Everything>(*cluster_);
   cluster_->world().Observe([this] {
     everything_->Look();
+    probations_.Look(everything_->newest(), cluster_->world().now());
     if (no_harm_) no_harm_->Look(everything_->newest());
     if (tenancy_) tenancy_->Look();
     if (queue_) queue_->Look();
@@ -579,7 +579,7 @@ void Scenario::Heal(Duration within) {
   Restart(all);
   if (swarm_) cluster_->world().After(within / 2, [this] { GiveUpReplacedDisks(*cluster_); });
   Wrong(Checker::kProgress,
-        checker::RecoverWithin(*cluster_, within, histories_, judged_elsewhere_));
+        checker::RecoverWithin(*cluster_, within, histories_, judged_elsewhere_, probations_));
   if (swarm_ && !cluster_->world().RunUntil([this] { return swarm_->idle(); }, within)) {
     Wrong(Checker::kProgress, "a controller with a new disk does not vote again in time");
   }

@@ -78,6 +78,7 @@
 #include "tests/checker/everything.h"
 #include "tests/checker/findings.h"
 #include "tests/checker/history.h"
+#include "tests/checker/liveness.h"
 #include "tests/checker/no_harm.h"
 #include "tests/checker/replicas.h"
 #include "tests/checker/true_health.h"
@@ -189,6 +190,7 @@ class Scenario {
   Verdict verdict_;
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<checker::Everything> everything_;
+  checker::Probations probations_;
   std::unique_ptr<checker::NoHarm> no_harm_;
   std::unique_ptr<checker::TrueHealth> true_health_;
   std::vector<std::unique_ptr<workload::Flooding>> flooding_;
