@@ -9,7 +9,6 @@
 #include "common/base/gathered.h"
 #include "common/edge/serve.h"
 #include "common/host/task.h"
-#include "common/metadata/origin_mirror.h"
 #include "storage/coordinator/hanging_transactions.h"
 #include "storage/grpc/coordinated.h"
 
@@ -93,10 +92,7 @@ void FindOffsets(Coordination with, const host::Caller& caller,
       const int64_t start = ends->log_start.value();
       const Offset end = ends->high_watermark;
       // Only the local log remembers whether it has had transactions or gaps.
-      // A mirror also writes batches without records, outside any transaction.
-      const bool is_dense = !ends->has_transactions && !ends->may_have_gaps &&
-                            metadata::OriginMirrorOf(with.desk->image(), id.topic).empty();
-      auto found_at = [done, start, dense_from = is_dense ? ends->local_start : Offset::Max(),
+      auto found_at = [done, start, dense_from = ends->is_dense ? ends->local_start : Offset::Max(),
                        stable_end = ends->stable_end, gaps = ends->may_have_gaps](int64_t offset) {
         done(Found{offset, start, dense_from, stable_end, gaps});
       };

@@ -51,7 +51,7 @@ host::Task<Answer<node::v1::LeaderOffsetsResponse>> ServeOffsets(
     added.mutable_offsets()->set_log_start_offset(offsets->log_start.value());
     added.mutable_offsets()->set_high_watermark(offsets->high_watermark.value());
     added.mutable_offsets()->set_last_stable_offset(offsets->stable_end.value());
-    added.set_is_dense(!offsets->has_transactions && !offsets->may_have_gaps);
+    added.set_is_dense(offsets->is_dense);
     added.set_local_start_offset(offsets->local_start.value());
     if (!request.has_retention()) continue;
     const auto start = co_await leader.StartUnder(

@@ -54,6 +54,9 @@ Answer<OffsetsOutcome> LeaderOffsets::All() const {
                        "not all in sync have told it what they have"));
   }
   const log::Log& log = *replica_.log;
+  // A mirror also writes batches without records, outside any transaction.
+  const bool is_dense =
+      !log.transactions().has_any() && !log.may_have_gaps() && !replica_.wanted.was_mirrored;
   return OffsetsOutcome{.log_start = replica_.log_start(),
                         .high_watermark = replica_.rules->high_watermark(),
                         .log_end = log.end(),
@@ -61,7 +64,7 @@ Answer<OffsetsOutcome> LeaderOffsets::All() const {
                         .damages = log.damages(),
                         .stable_end = Readable(replica_).end(Isolation::kCommitted),
                         .local_start = std::max(log.start(), replica_.log_start()),
-                        .has_transactions = log.transactions().has_any(),
+                        .is_dense = is_dense,
                         .may_be_compacted_beyond_bucket = replica_.may_be_compacted_beyond_bucket(),
                         .may_have_gaps = log.may_have_gaps()};
 }

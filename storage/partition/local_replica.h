@@ -56,6 +56,8 @@ struct PartitionState {
   bool has_upload_caught_up = false;
   // Only a mirror appends to it.
   bool is_mirrored = false;
+  // A mirror appends to it, or once did.
+  bool was_mirrored = false;
   // As in metadata::MirroredPartition.
   std::optional<Offset> truncate_to = {};
   bool operator==(const PartitionState&) const = default;

@@ -95,7 +95,8 @@ struct OffsetsOutcome {
   std::string uncompacted = {};
   // Records below it are only in the bucket. Invariant: log_start <= local_start.
   Offset local_start = {};
-  bool has_transactions = false;
+  // Each offset of the local log is a record.
+  bool is_dense = false;
   bool may_be_compacted_beyond_bucket = false;
   bool may_have_gaps = false;
 };

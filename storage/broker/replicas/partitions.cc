@@ -11,6 +11,7 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/mirror.h"
+#include "common/metadata/origin_mirror.h"
 #include "storage/broker/replicas/partition_state.h"
 
 namespace weir::broker {
@@ -302,6 +303,7 @@ void Partitions::Apply(partition::Partition& here, const Directory& home,
     if (read_root_ != nullptr) read_root_(state);
   }
   state.is_mirrored = kept_.image().IsMirrored(id.topic);
+  state.was_mirrored = !metadata::OriginMirrorOf(kept_.image(), id.topic).empty();
   if (const auto* mirrored = kept_.image().mirrored_partitions.Find(id)) {
     state.truncate_to = mirrored->truncate_to;
   }
