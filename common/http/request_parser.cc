@@ -28,9 +28,11 @@ std::string MessageOf(const Tokenizer::Failure& failure) {
 }
 
 // A request to a proxy names the scheme and the host too.
-std::string_view PathAndQueryOf(std::string_view target) {
-  if (target.starts_with('/') || target == "*") return target.substr(0, target.find('#'));
-  return SplitUrl(target).value_or(UrlParts()).target;
+std::string PathAndQueryOf(std::string_view target) {
+  if (target.starts_with('/') || target == "*") {
+    return std::string(target.substr(0, target.find('#')));
+  }
+  return ParseUrl(target).value_or(Url()).path;
 }
 
 std::string KibText(size_t bytes) { return std::to_string(bytes >> 10) + " KiB"; }
@@ -150,7 +152,7 @@ void RequestParser::Reject(int status, std::string message) {
 Request RequestParser::Take() {
   CHECK(is_complete());
   request_.method = is_head_method_ ? "GET" : tokenizer_.method();
-  const std::string_view target = PathAndQueryOf(target_);
+  const std::string target = PathAndQueryOf(target_);
   const size_t mark = target.find('?');
   request_.path = target.substr(0, mark);
   if (mark != std::string_view::npos) request_.query = target.substr(mark + 1);

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/http/url.h"
 
+#include <curl/curl.h>
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <cctype>
-#include <charconv>
+#include <memory>
 #include <ranges>
 
 #include "common/base/strings.h"
@@ -31,37 +34,19 @@ std::optional<std::string> PercentDecoded(std::string_view text, char plus = ' '
   return decoded;
 }
 
-// Accepts "host", "host:port", "[v6]" and "[v6]:port".
-bool SplitHostAndPort(std::string_view text, UrlParts& url) {
-  const size_t colon = text.rfind(':');
-  if (colon != text.npos && !text.ends_with(']')) {
-    const auto parsed = std::from_chars(text.begin() + colon + 1, text.end(), url.port.emplace());
-    if (parsed.ec != std::errc() || parsed.ptr != text.end()) return false;
-    text = text.substr(0, colon);
-  }
-  url.has_brackets = text.starts_with('[') && text.ends_with(']');
-  url.host = url.has_brackets ? text.substr(1, text.size() - 2) : text;
-  return !url.host.empty() &&
-         url.host.find_first_of(url.has_brackets ? "@[]" : "@[]:") == text.npos;
-}
-
-bool IsWord(std::string_view text, std::string_view punctuation) {
-  return !text.empty() && std::ranges::all_of(text, [&](char c) {
+bool IsAlphanumericOr(std::string_view text, std::string_view punctuation) {
+  return std::ranges::all_of(text, [&](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) || punctuation.contains(c);
   });
 }
 
-// A zone may follow the address, as in "fe80::1%eth0".
-bool HasIpv6Characters(std::string_view host) {
-  const size_t end = host.find_first_not_of("0123456789abcdefABCDEF:.");
-  return end == host.npos || (end > 0 && host[end] == '%' && IsWord(host.substr(end + 1), "%.-_~"));
-}
+using CurlText = std::unique_ptr<char, decltype(&curl_free)>;
 
-bool IsPathCharacter(unsigned char c) { return (c > ' ' && c != 0x7f) || c == '\t' || c == '\f'; }
-
-bool HasValidCharacters(const UrlParts& url) {
-  return (url.has_brackets ? HasIpv6Characters(url.host) : IsWord(url.host, ".-_")) &&
-         std::ranges::all_of(url.target, IsPathCharacter);
+// Empty if the URL has no such part.
+std::string PartOf(CURLU* url, CURLUPart part) {
+  char* text = nullptr;
+  if (curl_url_get(url, part, &text, CURLU_DEFAULT_PORT) != CURLUE_OK) return "";
+  return CurlText(text, curl_free).get();
 }
 
 }  // namespace
@@ -93,48 +78,50 @@ std::optional<std::vector<std::string>> SplitPath(std::string_view path) {
 }
 
 std::string PercentEncoded(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) || std::string_view("-._~").contains(c)) {
-      encoded += c;
-    } else {
-      encoded += "%" + UpperHex({&c, 1});
-    }
-  }
-  return encoded;
+  // To libcurl, a size of 0 means that a NUL ends the text.
+  if (text.empty()) return "";
+  const CurlText encoded(curl_easy_escape(nullptr, text.data(), static_cast<int>(text.size())),
+                         curl_free);
+  CHECK(encoded != nullptr);
+  return encoded.get();
 }
 
-std::optional<UrlParts> SplitUrl(std::string_view text) {
-  constexpr std::string_view kSeparator = "://";
-  text = text.substr(0, text.find('#'));
-  const size_t scheme_end = text.find(kSeparator);
-  if (scheme_end == text.npos) return std::nullopt;
-  const std::string_view rest = text.substr(scheme_end + kSeparator.size());
-  const size_t target_at = std::min(rest.find_first_of("/?"), rest.size());
-  UrlParts url{.scheme = text.substr(0, scheme_end), .target = rest.substr(target_at)};
-  if (!SplitHostAndPort(rest.substr(0, target_at), url)) return std::nullopt;
-  return url;
-}
-
-std::string BaseUrl::Origin() const {
-  std::string origin = is_https ? "https://" : "http://";
-  origin += host.contains(':') ? "[" + host + "]" : host;
-  if (port != (is_https ? kHttpsPort : kHttpPort)) origin += ":" + std::to_string(port);
+std::string Url::Origin() const {
+  std::string origin = scheme + "://" + (host.contains(':') ? "[" + host + "]" : host);
+  if (port != (scheme == "https" ? kHttpsPort : kHttpPort)) origin += ":" + std::to_string(port);
   return origin;
+}
+
+std::optional<Url> ParseUrl(std::string_view text) {
+  const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed(curl_url(), curl_url_cleanup);
+  constexpr unsigned kFlags = CURLU_NON_SUPPORT_SCHEME | CURLU_PATH_AS_IS | CURLU_DISALLOW_USER;
+  if (text.contains('\0') ||
+      curl_url_set(parsed.get(), CURLUPART_URL, std::string(text).c_str(), kFlags) != CURLUE_OK) {
+    return std::nullopt;
+  }
+  const auto part = [&](CURLUPart name) { return PartOf(parsed.get(), name); };
+  const std::string host = LowerCase(part(CURLUPART_HOST));
+  const bool is_ipv6 = host.starts_with('[') && host.ends_with(']');
+  Url url{.scheme = part(CURLUPART_SCHEME),
+          .host = is_ipv6 ? host.substr(1, host.size() - 2) : host,
+          .port = std::stoi("0" + part(CURLUPART_PORT)),
+          .path = part(CURLUPART_PATH)};
+  // libcurl would also take the host of "http:/a" and "http:///a" from the path.
+  const std::string_view rest = text.substr(url.scheme.size());
+  if (!rest.starts_with("://") || rest.starts_with(":///")) return std::nullopt;
+  const std::string zone = part(CURLUPART_ZONEID);
+  if (host.empty() || !IsAlphanumericOr(is_ipv6 ? zone : host, ".-_")) return std::nullopt;
+  if (!zone.empty()) url.host += "%" + zone;
+  if (const std::string query = part(CURLUPART_QUERY); !query.empty()) url.path += "?" + query;
+  return url;
 }
 
 std::optional<BaseUrl> ParseBaseUrl(std::string_view text) {
   if (text.size() > kUrlBytesMax || text.find_first_of("?#@") != text.npos) return std::nullopt;
-  const auto parts = SplitUrl(text);
-  if (!parts || !HasValidCharacters(*parts)) return std::nullopt;
-  const std::string scheme = LowerCase(parts->scheme);
-  if (scheme != "http" && scheme != "https") return std::nullopt;
-  BaseUrl url{scheme == "https", LowerCase(parts->host), parts->port.value_or(0),
-              std::string(parts->target)};
-  if (url.port == 0) url.port = url.is_https ? kHttpsPort : kHttpPort;
-  if (!url.path.ends_with('/')) url.path += '/';
-  return url;
+  const auto url = ParseUrl(text);
+  if (!url || !url->is_http()) return std::nullopt;
+  return BaseUrl{url->scheme == "https", url->host, static_cast<uint16_t>(url->port),
+                 url->path + (url->path.ends_with('/') ? "" : "/")};
 }
 
 }  // namespace weir::http

@@ -24,20 +24,23 @@ std::optional<std::vector<std::string>> SplitPath(std::string_view path);
 // Encodes everything but letters, digits and "-._~".
 std::string PercentEncoded(std::string_view text);
 
-// The parts of "scheme://host:port/path?query#fragment" as they are written. They point into the
-// text, and each caller decides which schemes and characters it accepts.
-struct UrlParts {
-  std::string_view scheme;
-  // It is never empty, and has no brackets.
-  std::string_view host;
-  bool has_brackets = false;
-  std::optional<uint16_t> port;
-  // The path and the query, without the fragment. It may be empty.
-  std::string_view target;
+struct Url {
+  // These two are in lower case. An IPv6 address has no brackets.
+  std::string scheme;
+  std::string host;
+  // The scheme's default if the URL has none, or else 0.
+  int port = 0;
+  // With the query, and without the fragment.
+  std::string path;
+
+  bool is_http() const { return (scheme == "http" || scheme == "https") && port != 0; }
+  // As a browser writes it in the Origin header: without the path and without a default port.
+  std::string Origin() const;
 };
 
-// Returns nothing if the URL has a user name, or a malformed host or port.
-std::optional<UrlParts> SplitUrl(std::string_view text);
+// libcurl parses it, so the host is the one that a request would reach: "127.1" is "127.0.0.1".
+// Returns nothing if the URL has no host, has a user name, or is malformed.
+std::optional<Url> ParseUrl(std::string_view text);
 
 // An http or https URL without user, query or fragment.
 struct BaseUrl {
@@ -48,8 +51,7 @@ struct BaseUrl {
   // Begins and ends with a slash.
   std::string path = "/";
 
-  // As a browser writes it in the Origin header: without the path and without a default port.
-  std::string Origin() const;
+  std::string Origin() const { return Url{is_https ? "https" : "http", host, port}.Origin(); }
   std::string ToString() const { return Origin() + path; }
 };
 

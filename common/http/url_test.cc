@@ -12,17 +12,27 @@ TEST(Query, IsDecoded) {
   for (const char* bad : {"a=%", "a=%4", "a=%4g", "%-1=b"}) EXPECT_FALSE(ParseQuery(bad)) << bad;
 }
 
-TEST(UrlParts, AreAsWritten) {
-  const UrlParts url = SplitUrl("Ftp://[::1]:0/a@b?c#d").value();
-  EXPECT_EQ(url.scheme, "Ftp");
+TEST(Url, HasAHostAndNoUser) {
+  const Url url = ParseUrl("Ftp://[::1]:0/a@b/..?c#d").value();
+  EXPECT_EQ(url.scheme, "ftp");
   EXPECT_EQ(url.host, "::1");
   EXPECT_EQ(url.port, 0);
-  EXPECT_EQ(url.target, "/a@b?c");
-  EXPECT_FALSE(SplitUrl("http://a").value().port);
-  for (const char* bad : {"a", "a#://b", "h://", "h://:1", "h://a:", "h://a:-1", "h://a:65536",
-                          "h://u@a", "h://::1", "h://[::1", "h://[]"}) {
-    EXPECT_FALSE(SplitUrl(bad)) << bad;
+  EXPECT_EQ(url.path, "/a@b/..?c");
+  EXPECT_EQ(ParseUrl("http://a").value().port, 80);
+  EXPECT_EQ(ParseUrl("kafka://a").value().port, 0);
+  for (const char* bad : {"", "a", "a#://b", "h://", "h://:1", "h://a:-1", "h://a:65536", "h://u@a",
+                          "h://@a", "h://::1", "h://[::1", "h://[]", "http:/a", "http:///a",
+                          "file:///a", "http://a%3Ab", "http://%5Ba%5D"}) {
+    EXPECT_FALSE(ParseUrl(bad)) << bad;
   }
+  EXPECT_FALSE(ParseUrl(std::string_view("http://a\0.b", 11)));
+}
+
+TEST(Url, HasTheHostThatARequestWouldReach) {
+  for (const char* text : {"http://127.1", "http://0x7f000001", "http://127.0.0.1#@other.test"}) {
+    EXPECT_EQ(ParseUrl(text).value().host, "127.0.0.1") << text;
+  }
+  EXPECT_EQ(ParseUrl("http://[fe80::1%25eth0]").value().host, "fe80::1%eth0");
 }
 
 TEST(BaseUrl, HasOnlyTheCharactersOfAHostAndAPath) {

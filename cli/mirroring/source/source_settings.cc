@@ -147,8 +147,8 @@ Result<void> ApplyRegistry(const SourceSettings& settings, MirrorSource& source,
 
 // The message leaves the URL out, because it may hold a password.
 Result<void> CheckUrl(const std::string& url, const std::string& what) {
-  const auto parts = http::SplitUrl(url);
-  if (url.empty() || (parts && (parts->scheme == "http" || parts->scheme == "https"))) return {};
+  const auto parts = http::ParseUrl(url);
+  if (url.empty() || (parts && parts->is_http())) return {};
   return Fail(Error::Kind::kInvalid, "write the URL of " + what +
                                          " as https://HOST[:PORT][/PATH] or with http://, and "
                                          "without a login");

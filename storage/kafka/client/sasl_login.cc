@@ -66,8 +66,8 @@ host::OutboundRequest TokenRequestOf(const Login& login) {
 
 // The rest of the URL could hold a secret.
 std::string TokenEndpointOf(const Login& login) {
-  const auto url = http::SplitUrl(login.token_url);
-  return "the token endpoint" + (url ? " at " + std::string(url->host) : "");
+  const auto url = http::ParseUrl(login.token_url);
+  return "the token endpoint" + (url ? " at " + url->host : "");
 }
 
 }  // namespace

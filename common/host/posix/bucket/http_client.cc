@@ -35,10 +35,6 @@ long WholeMilliseconds(Duration time) {
   return std::chrono::ceil<std::chrono::milliseconds>(time).count();
 }
 
-std::optional<http::BaseUrl> ServerOf(const std::string& url) {
-  return http::ParseBaseUrl(url.substr(0, url.find('/', url.find("//") + 2)));
-}
-
 }  // namespace
 
 class HttpClient::Transfer {
@@ -174,7 +170,7 @@ class HttpClient::Transfer {
   }
 
   const HttpRequest request_;
-  const http::BaseUrl server_ = ServerOf(request_.url).value_or(http::BaseUrl());
+  const http::Url server_ = http::ParseUrl(request_.url).value_or(http::Url());
   Done done_;
   host::CurlRequest curl_{request_.url};
   // The next byte of the request's body.

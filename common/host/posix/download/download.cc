@@ -4,7 +4,6 @@
 #include <openssl/err.h>
 #include <openssl/x509_vfy.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <utility>
@@ -40,16 +39,9 @@ Result<Url> ParseUrl(std::string_view text) {
     if (!text.starts_with('/')) return invalid;
     return Url{.scheme = "file", .path = std::string(text)};
   }
-  if (std::ranges::any_of(text, [](char c) { return c <= ' ' || c > '~'; })) return invalid;
-  const auto parts = http::SplitUrl(text);
-  if (!parts || parts->port == 0) return invalid;
-  if (parts->scheme != "https" && parts->scheme != "http") return invalid;
-  Url url{.scheme = std::string(parts->scheme),
-          .host = std::string(parts->host),
-          .port = parts->port.value_or(parts->scheme == "https" ? 443 : 80),
-          .path = std::string(parts->target)};
-  if (!url.path.starts_with('/')) url.path.insert(0, "/");
-  return url;
+  const auto url = http::ParseUrl(text);
+  if (!url || !url->is_http()) return invalid;
+  return *url;
 }
 
 Result<void> CheckAuthorityFile(const std::string& path) {

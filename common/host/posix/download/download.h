@@ -12,23 +12,16 @@
 
 #include "common/base/error.h"
 #include "common/base/time.h"
+#include "common/http/url.h"
 
 struct ssl_ctx_st;
 
 namespace weir::host {
 
-struct Url {
-  // "https", "http" or "file".
-  std::string scheme;
-  // Without the brackets of an IPv6 address. Empty for a file.
-  std::string host;
-  int port = 0;
-  // With the query.
-  std::string path;
-};
+using Url = http::Url;
 
-// kInvalid, with the forms that are accepted. The error does not repeat `text`, which could hold a
-// password.
+// An http or https URL, or a file's, which has only a scheme and a path. An error is kInvalid, with
+// the forms that are accepted. It does not repeat `text`, which could hold a password.
 Result<Url> ParseUrl(std::string_view text);
 
 struct DownloadOptions {

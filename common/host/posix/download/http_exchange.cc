@@ -18,11 +18,6 @@ using SteadyClock = std::chrono::steady_clock;
 
 constexpr int kStopCheckIntervalMs = 50;
 
-std::string UrlText(const Url& url) {
-  const std::string host = url.host.contains(':') ? "[" + url.host + "]" : url.host;
-  return url.scheme + "://" + host + ":" + std::to_string(url.port) + url.path;
-}
-
 // OpenSSL then verifies the chain and the name during the handshake.
 bool RequireCertificate(SSL_CTX* tls, const std::string& host, const DownloadOptions& options) {
   X509_VERIFY_PARAM* checks = SSL_CTX_get0_param(tls);
@@ -50,7 +45,7 @@ std::string HandshakeFailure(std::string_view error) {
 class Transfer {
  public:
   Transfer(CURLM* multi, const Url& url, const DownloadOptions& options)
-      : url_(url), options_(options), request_(UrlText(url)), multi_(multi) {
+      : url_(url), options_(options), request_(url.Origin() + url.path), multi_(multi) {
     SetConnectionOptions();
     SetTlsOptions();
     SetMessage();

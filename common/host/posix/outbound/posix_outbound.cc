@@ -10,6 +10,7 @@
 
 #include "common/host/posix/download/http_exchange.h"
 #include "common/host/posix/tls/tls_socket.h"
+#include "common/http/url.h"
 
 namespace weir::host {
 namespace {
@@ -53,8 +54,7 @@ Result<Url> UrlOf(const OutboundRequest& request) {
   if (std::ranges::any_of(request.headers, has_line_break)) {
     return Fail(Error::Kind::kInvalid, "a header of the request has a line break");
   }
-  Result<Url> url = ParseUrl(request.url);
-  if (url && url->scheme != "file") return url;
+  if (const auto url = http::ParseUrl(request.url); url && url->is_http()) return *url;
   return Fail(Error::Kind::kInvalid,
               "write the URL as https://HOST[:PORT]/PATH or http://HOST[:PORT]/PATH, without a "
               "user name");

@@ -42,18 +42,20 @@ struct Address {
 };
 
 Answer<Address> ParseAddress(const std::string& word) {
-  const std::string url = word.contains("://") ? word : "://" + word;
-  const auto parts = http::SplitUrl(url);
+  // Kafka's protocols, such as SASL_SSL, are not valid schemes of a URL.
+  const size_t separator = word.find("://");
+  const bool has_protocol = separator != std::string::npos;
+  const std::string address = has_protocol ? word.substr(separator + 3) : word;
+  const auto url = http::ParseUrl("kafka://" + address);
   const auto invalid = [&](const std::string& rule) {
     return InvalidField("the bootstrap server", "\"" + PrintableExcerpt(word) + "\" " + rule);
   };
-  const bool is_valid = parts && word.size() <= kAddressBytesMax && parts->target.size() <= 1 &&
-                        http::ParseBaseUrl("http" + url.substr(parts->scheme.size()));
+  const bool is_valid = url && url->path == "/" && word.size() <= kAddressBytesMax &&
+                        word.find_first_of("?#") == std::string::npos;
   if (!is_valid) return invalid("must look like kafka-1:9092 or [2001:db8::1]:9092");
-  if (parts->port.value_or(0) == 0) return invalid("needs a port, as in kafka-1:9092");
-  const std::string host(parts->host);
-  return Address{LowerCase(parts->scheme), (parts->has_brackets ? "[" + host + "]" : host) + ":" +
-                                               std::to_string(*parts->port)};
+  if (url->port == 0) return invalid("needs a port, as in kafka-1:9092");
+  return Address{has_protocol ? LowerCase(word.substr(0, separator)) : "",
+                 address.substr(0, address.rfind(':') + 1) + std::to_string(url->port)};
 }
 
 Answer<void> ApplyProtocol(const std::string& protocol, MirrorSource& source) {
