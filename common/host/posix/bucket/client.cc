@@ -25,9 +25,10 @@ Client::Client(BucketConfig bucket, const ClientLimits& limits)
       uploads_{limits.upload_connections},
       others_{limits.other_connections},
       retry_policy_(limits.first_retry_delay),
-      http_({.ca_file = bucket_.ca_file,
-             .stall_timeout = limits.stall_timeout,
-             .idle_connections_max = limits.connections()}),
+      http_options_({.ca_file = bucket_.ca_file,
+                     .ca_flag = "--bucket_ca",
+                     .stall_timeout = limits.stall_timeout}),
+      http_(limits.connections()),
       credentials_(bucket_, limits.credentials_interval, [this] { http_.Wake(); }),
       thread_([this](const std::stop_token& stop) { Run(stop); }) {
   pthread_setname_np(thread_.native_handle(), "weir-bucket");
@@ -98,16 +99,18 @@ void Client::Send(Call call, const Credentials& credentials) {
   --LaneOf(call.operation).idle_connections;
   HttpRequest request =
       bucket_.api->RequestFor(call.operation, bucket_, credentials, checksum_, clock_.WallNow());
-  http_.Start(std::move(request), [this, call = std::move(call), credentials,
-                                   checksum = checksum_](Result<HttpResponse> response) mutable {
-    ++LaneOf(call.operation).idle_connections;
-    if (!response) {
-      return OnFailure(std::move(call), checksum, {response.error(), Failure::Remedy::kRetry});
-    }
-    auto reply = Interpret(call.operation, bucket_, credentials, *std::move(response));
-    if (!reply) return OnFailure(std::move(call), checksum, reply.error());
-    OnSuccess(std::move(call), checksum, *std::move(reply));
-  });
+  http_.Start(std::move(request), http_options_,
+              [this, call = std::move(call), credentials,
+               checksum = checksum_](Result<HttpResponse> response) mutable {
+                ++LaneOf(call.operation).idle_connections;
+                if (!response) {
+                  return OnFailure(std::move(call), checksum,
+                                   {response.error(), Failure::Remedy::kRetry});
+                }
+                auto reply = Interpret(call.operation, bucket_, credentials, *std::move(response));
+                if (!reply) return OnFailure(std::move(call), checksum, reply.error());
+                OnSuccess(std::move(call), checksum, *std::move(reply));
+              });
 }
 
 void Client::OnSuccess(Call call, UploadChecksum checksum, Reply reply) {

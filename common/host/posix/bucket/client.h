@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "common/host/posix/bucket/credential_provider.h"
-#include "common/host/posix/bucket/http_client.h"
 #include "common/host/posix/bucket/protocol/response.h"
 #include "common/host/posix/bucket/protocol/retry_policy.h"
+#include "common/host/posix/curl/http_client.h"
 #include "common/host/posix/kernel_random.h"
 #include "common/host/posix/system_clock.h"
 #include "common/host/strand.h"
@@ -89,7 +89,8 @@ class Client {
   Instant next_retry_warning_;
   UploadChecksum checksum_ = bucket_.checksum;
 
-  HttpClient http_;
+  const host::HttpOptions http_options_;
+  host::HttpClient http_;
   CredentialProvider credentials_;
   std::jthread thread_;
 };

@@ -18,11 +18,12 @@ constexpr Duration kRenewalIntervalMax = std::chrono::minutes(30);
 constexpr Duration kAssumedLifetime = std::chrono::minutes(10);
 constexpr int kBackoffDoublingsMax = 4;
 
-HttpClient::Options OptionsFor(const BucketConfig& bucket) {
+host::HttpOptions OptionsFor(const BucketConfig& bucket) {
   const auto* identity = std::get_if<WebIdentity>(&bucket.credentials);
   // --bucket_ca also covers an STS that is part of the store. Only STS and Entra are remote.
   const bool is_store_sts = identity != nullptr && !identity->sts_url.contains(".amazonaws.com");
   return {.ca_file = is_store_sts ? bucket.ca_file : "",
+          .ca_flag = "--bucket_ca",
           .uses_proxy =
               identity != nullptr || std::holds_alternative<WorkloadIdentity>(bucket.credentials),
           .stall_timeout = std::chrono::seconds(5)};
@@ -42,7 +43,7 @@ CredentialProvider::CredentialProvider(const BucketConfig& bucket, Duration inte
     : source_(bucket.credentials),
       interval_(interval),
       on_load_(std::move(on_load)),
-      http_(OptionsFor(bucket)),
+      http_options_(OptionsFor(bucket)),
       thread_([this](const std::stop_token& stop) { Run(stop); }) {
   pthread_setname_np(thread_.native_handle(), "weir-bucket-key");
 }
@@ -59,8 +60,10 @@ void CredentialProvider::Renew() {
 }
 
 void CredentialProvider::Run(const std::stop_token& stop) {
-  const std::stop_callback interrupt(stop, [this] { http_.Wake(); });
-  const SendRequest send = [&](HttpRequest request) { return Send(std::move(request), stop); };
+  const SendRequest send = [&](HttpRequest request) {
+    return http_.Exchange(std::move(request), http_options_, [&] { return stop.stop_requested(); })
+        .value_or(Fail(Error::Kind::kUnavailable, "the process is stopping"));
+  };
   while (!stop.stop_requested()) {
     Result<Credentials> loaded = LoadCredentials(source_, send);
     if (stop.stop_requested()) return;
@@ -71,14 +74,6 @@ void CredentialProvider::Run(const std::stop_token& stop) {
     changed_.wait_for(lock, stop, pause - interval_, [this] { return should_renew_; });
     should_renew_ = false;
   }
-}
-
-Result<HttpResponse> CredentialProvider::Send(HttpRequest request, const std::stop_token& stop) {
-  auto response = std::make_shared<std::optional<Result<HttpResponse>>>();
-  http_.Start(std::move(request),
-              [response](Result<HttpResponse> result) { *response = std::move(result); });
-  while (!*response && !stop.stop_requested()) http_.Poll(std::chrono::seconds(1));
-  return response->value_or(Fail(Error::Kind::kUnavailable, "the process is stopping"));
 }
 
 Duration CredentialProvider::Publish(Result<Credentials> loaded) {

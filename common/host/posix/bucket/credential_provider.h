@@ -12,8 +12,8 @@
 #include <thread>
 
 #include "common/base/time.h"
-#include "common/host/posix/bucket/http_client.h"
 #include "common/host/posix/bucket/protocol/config.h"
+#include "common/host/posix/curl/http_client.h"
 
 namespace weir::cloud {
 
@@ -30,15 +30,15 @@ class CredentialProvider {
 
  private:
   void Run(const std::stop_token& stop);
-  Result<HttpResponse> Send(HttpRequest request, const std::stop_token& stop);
   // Returns the time until the next attempt.
   Duration Publish(Result<Credentials> loaded);
 
   const CredentialSource source_;
   const Duration interval_;
   const std::function<void()> on_load_;
+  const host::HttpOptions http_options_;
   // Only the provider's thread uses these.
-  HttpClient http_;
+  host::HttpClient http_{/*idle_connections_max=*/1};
   int failures_ = 0;
 
   mutable std::mutex mutex_;

@@ -3,11 +3,11 @@
 #pragma once
 
 #include <cstddef>
-#include <memory>
 #include <stop_token>
 #include <string>
 
 #include "common/base/error.h"
+#include "common/host/posix/curl/http_client.h"
 #include "common/host/posix/download/download.h"
 
 namespace weir::host {
@@ -26,14 +26,11 @@ Result<HttpReply> ExchangeHttp(const Url& url, const DownloadOptions& options,
 // must name the same authority. One thread at a time may use it.
 class HttpSession {
  public:
-  HttpSession();
-
   Result<HttpReply> Exchange(const Url& url, const DownloadOptions& options,
                              const std::stop_token& stop = {});
 
  private:
-  // libcurl's multi handle, which owns the connections.
-  const std::unique_ptr<void, void (*)(void*)> multi_;
+  HttpClient client_{/*idle_connections_max=*/4};
 };
 
 std::unexpected<Error> DocumentTooLarge(size_t bytes_max);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/download/http_exchange.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <httplib.h>
 
@@ -15,6 +16,8 @@
 
 namespace weir::host {
 namespace {
+
+using testing::HasSubstr;
 
 constexpr Validity kUntil2100 = {{0}, {4'102'444'800'000}};
 
@@ -76,30 +79,29 @@ TEST_F(HttpExchange, ReturnsAnyStatusAndUsesNoProxy) {
 TEST_F(HttpExchange, GivesUpOnASilentServer) {
   Serve();
   options_.step_timeout = std::chrono::milliseconds(500);
-  EXPECT_EQ(Get("http", "/stalls"), "the request failed (Read)");
-  EXPECT_TRUE(Get("https").starts_with("the TLS handshake failed: "));
+  EXPECT_THAT(Get("http", "/stalls"), HasSubstr("timed out without progress"));
+  EXPECT_THAT(Get("https"), HasSubstr("https://127.0.0.1:" + std::to_string(port_) + " failed: "));
 }
 
 TEST_F(HttpExchange, TrustsTheNamedAuthorityOrElseTheSystems) {
-  const std::string untrusted =
-      "the server's certificate is not trusted: unable to get local issuer certificate";
+  const auto untrusted = testing::ContainsRegex("not trusted.*unable to get local issuer");
   unsetenv("SSL_CERT_FILE");
   ServeTls("127.0.0.1");
-  EXPECT_EQ(Get("https"), untrusted);
+  EXPECT_THAT(Get("https"), untrusted);
   setenv("SSL_CERT_FILE", authority_file_.c_str(), 1);
   EXPECT_EQ(Get("https"), "403 Bearer x");
   options_.authority = Saved("other.crt", CreateAuthority("other", kUntil2100).value().certificate);
-  EXPECT_EQ(Get("https"), untrusted);
+  EXPECT_THAT(Get("https"), untrusted);
   options_.authority = authority_file_;
   EXPECT_EQ(Get("https"), "403 Bearer x");
   options_.authority += "-missing";
-  EXPECT_EQ(Get("https"), "the authorities cannot be loaded");
+  EXPECT_THAT(Get("https"), HasSubstr("the authorities cannot be loaded"));
 }
 
 TEST_F(HttpExchange, RequiresACertificateForTheHost) {
   ServeTls("other.test");
   options_.authority = authority_file_;
-  EXPECT_EQ(Get("https"), "the server's certificate is not trusted: IP address mismatch");
+  EXPECT_THAT(Get("https"), testing::ContainsRegex("not trusted.*IP address mismatch"));
 }
 
 }  // namespace
