@@ -2,10 +2,8 @@
 #include "common/host/posix/bucket/azure/account_keys.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <nlohmann/json.hpp>
-#include <ranges>
 
 #include "common/base/strings.h"
 #include "common/flags/values.h"
@@ -27,10 +25,7 @@ std::optional<Field> FieldNamed(std::string_view name) {
       {"accountsastoken", kSas},
       {"sharedaccesssignature", kSas},
       {"connectionstring", kConnectionString}};
-  std::string plain;
-  for (const unsigned char c : name) {
-    if (std::isalnum(c) != 0) plain += static_cast<char>(std::tolower(c));
-  }
+  const std::string plain = PlainName(name);
   const auto field = kFields.find(WithoutPrefix(plain, "azurestorage"));
   return field == kFields.end() ? std::nullopt : std::optional(field->second);
 }
@@ -41,8 +36,7 @@ std::unexpected<Error> BadKeys(std::string message) {
 
 NamedValues PartsOfConnectionString(std::string_view text) {
   NamedValues parts;
-  for (const auto each : std::views::split(text, ';')) {
-    const std::string_view part(each);
+  for (const std::string_view part : SplitAt(text, ';')) {
     const size_t at = part.find('=');
     if (at != std::string_view::npos) parts.emplace_back(part.substr(0, at), part.substr(at + 1));
   }
@@ -61,8 +55,7 @@ NamedValues WithPartsOfConnectionStrings(const NamedValues& values) {
 
 // Such a token passes every check, until an upload is repeated after a lost response.
 bool CreatesButCannotOverwrite(std::string_view sas) {
-  return std::ranges::any_of(std::views::split(sas, '&'), [](auto each) {
-    const std::string_view field(each);
+  return std::ranges::any_of(SplitAt(sas, '&'), [](std::string_view field) {
     return field.starts_with("sp=") && field.contains('c') && !field.contains('w');
   });
 }

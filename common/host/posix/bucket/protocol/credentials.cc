@@ -2,9 +2,10 @@
 #include "common/host/posix/bucket/protocol/credentials.h"
 
 #include <algorithm>
-#include <ranges>
+#include <cctype>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 
 namespace weir::cloud {
@@ -15,11 +16,17 @@ std::string_view WithoutPrefix(std::string_view text, std::string_view prefix) {
 
 std::vector<std::string> LinesOf(std::string_view text) {
   std::vector<std::string> lines;
-  for (const auto part : std::views::split(text, '\n')) {
-    std::string line = flags::Unquoted(std::string_view(part));
+  for (const std::string_view part : SplitAt(text, '\n')) {
+    std::string line = flags::Unquoted(part);
     if (!line.empty() && line[0] != '#' && line[0] != ';') lines.push_back(std::move(line));
   }
   return lines;
+}
+
+std::string PlainName(std::string_view name) {
+  std::string plain = LowerCase(name);
+  std::erase_if(plain, [](unsigned char c) { return std::isalnum(c) == 0; });
+  return plain;
 }
 
 bool IsPrintableWord(std::string_view text) {

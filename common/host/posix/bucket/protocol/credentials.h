@@ -32,6 +32,8 @@ inline constexpr size_t kQuotedBytesMax = 300;
 std::string_view WithoutPrefix(std::string_view text, std::string_view prefix);
 // Without comments, empty lines and surrounding quotes.
 std::vector<std::string> LinesOf(std::string_view text);
+// Only its letters and digits, in lower case.
+std::string PlainName(std::string_view name);
 
 // Whether the text fits into an HTTP header as one word.
 bool IsPrintableWord(std::string_view text);

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <ranges>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 
 namespace weir::cloud {
@@ -27,8 +27,7 @@ Result<std::string> UrlIn(const char* variable, const std::string& text) {
 Result<void> ReadPrefix(std::string_view text, BucketConfig& config) {
   // Stores allow 1,024 bytes for a whole key.
   constexpr size_t kPrefixBytesMax = 512;
-  for (const auto each : std::views::split(text, '/')) {
-    const std::string_view part(each);
+  for (const std::string_view part : SplitAt(text, '/')) {
     if (part == "." || part == ".." || !IsAlphanumericOr(part, "._-=")) {
       return BadFlag("--bucket: the prefix cannot contain " + flags::Printable(part) +
                      "; use letters, digits and ._-= between slashes");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/host/posix/bucket/protocol/http_message.h"
 
+#include "common/base/strings.h"
 #include "common/http/url.h"
 
 namespace weir::cloud {
@@ -16,10 +17,7 @@ std::string EncodeQuery(const std::map<std::string, std::string>& parameters) {
   for (const auto& [name, value] : parameters) {
     encoded[http::PercentEncoded(name)] = http::PercentEncoded(value);
   }
-  std::string query;
-  for (const auto& [name, value] : encoded)
-    query += (query.empty() ? "" : "&") + name + "=" + value;
-  return query;
+  return Joined(encoded, "&", [](const auto& each) { return each.first + "=" + each.second; });
 }
 
 }  // namespace weir::cloud

@@ -2,12 +2,12 @@
 #include "common/host/posix/bucket/s3/access_keys.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <ranges>
 
 #include "common/base/excerpt.h"
+#include "common/base/strings.h"
 #include "common/flags/values.h"
 #include "common/host/posix/bucket/protocol/xml.h"
 #include "common/text/rfc3339.h"
@@ -23,10 +23,7 @@ std::optional<CredentialField> FieldNamed(std::string_view name) {
       {"accesskeyid", kKeyId},    {"accesskey", kKeyId}, {"secretaccesskey", kSecret},
       {"secretkey", kSecret},     {"token", kToken},     {"sessiontoken", kToken},
       {"expiration", kExpiration}};
-  std::string plain;
-  for (const unsigned char c : name) {
-    if (std::isalnum(c) != 0) plain += static_cast<char>(std::tolower(c));
-  }
+  const std::string plain = PlainName(name);
   const auto field = kFields.find(plain.starts_with("aws") ? plain.substr(3) : plain);
   return field == kFields.end() ? std::nullopt : std::optional(field->second);
 }
@@ -80,8 +77,7 @@ Result<NamedValues> ValuesOfProfile(const std::vector<std::string>& lines,
   if (wanted.empty() && profiles.size() == 1) return profiles.begin()->second;
   const std::string name = wanted.empty() ? "default" : wanted;
   if (profiles.contains(name)) return profiles[name];
-  std::string names;
-  for (const auto& [each, values] : profiles) names += (names.empty() ? "" : ", ") + each;
+  const std::string names = Joined(std::views::keys(profiles), ", ");
   return Fail(Error::Kind::kInvalid,
               "it has no keys for the profile '" + name +
                   "'; write file:PATH#PROFILE with one of: " + Excerpt(names, kQuotedBytesMax));

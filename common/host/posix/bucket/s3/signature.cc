@@ -2,6 +2,7 @@
 #include "common/host/posix/bucket/s3/signature.h"
 
 #include <array>
+#include <ranges>
 #include <utility>
 
 #include "common/base/strings.h"
@@ -29,11 +30,8 @@ Headers Sign(RequestToSign request, const Credentials& credentials, const std::s
   }
 
   std::string canonical = request.method + "\n" + request.path + "\n" + request.query + "\n";
-  std::string names;
-  for (const auto& [name, value] : headers) {
-    canonical += name + ":" + value + "\n";
-    names += (names.empty() ? "" : ";") + name;
-  }
+  for (const auto& [name, value] : headers) canonical += name + ":" + value + "\n";
+  const std::string names = Joined(std::views::keys(headers), ";");
   canonical += "\n" + names + "\n" + headers["x-amz-content-sha256"];
 
   std::string key = "AWS4" + credentials.secret_access_key;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// AWS Signature Version 4, for S3.
+// AWS Signature Version 4, for S3. libcurl's own signing does not serve: version 8.14 gets a query
+// with "%2B" wrong, which continuation tokens contain, and 7.88 signs a header that is removed.
 #pragma once
 
 #include <map>
