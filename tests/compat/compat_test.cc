@@ -228,6 +228,26 @@ TEST_P(Stored, ByAStoppedClusterOpensWholeAndAnswersAsItDid) {
   }
 }
 
+TEST_P(Stored, IsRaisedToTheOldestLevelAndKeepsWhatItDid) {
+  OldCluster cluster(PathOf(GetParam(), "stopped.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Start(&said)) << said;
+  SetWords(cluster);
+  const auto output = [](const std::string& command) {
+    const chaos::Ended ended = chaos::Run({"/bin/bash", "-c", command});
+    EXPECT_EQ(ended.code, 0) << command << "\n" << ended.output;
+    return ended.output;
+  };
+  const int version = std::stoi(GetParam().substr(1));
+  EXPECT_EQ(output("weir feature list --format json | jq '.[0].level'"),
+            version < kFirstVersionThatTiersByDefault ? "16\n" : "17\n");
+  const std::string manifest = output("weir export");
+  const bool has_kept_one_backup = version >= 7 && version < 12;
+  EXPECT_EQ(manifest.contains("weir.remote.backup.retention.ms"), has_kept_one_backup) << manifest;
+  const bool has_mirror_without_quotas = version >= kFirstVersionWithMirrors && version < 17;
+  EXPECT_EQ(manifest.contains("no-quotas: true"), has_mirror_without_quotas) << manifest;
+}
+
 TEST_P(Stored, ByAKilledClusterOpensWhole) {
   OldCluster cluster(PathOf(GetParam(), "killed.tar.xz"));
   std::string said;

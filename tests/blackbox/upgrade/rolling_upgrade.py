@@ -31,9 +31,12 @@ class RollingUpgrade:
         self._check_features()
         self._upgrade_controllers()
         self._upgrade_nodes()
+        self._restart_all((*NODES, *CONTROLLERS), "previous")
+        self._restart_all((*CONTROLLERS, *NODES), "new")
         self._run.history.note("upgraded", now())
         self._raise_levels()
         self._check_features()
+        self._expect_no_way_back()
 
     def _upgrade_controllers(self) -> None:
         first, second, third = CONTROLLERS
@@ -55,6 +58,30 @@ class RollingUpgrade:
         self._lead_in_turn(first, second)
         self._restart(third, "new")
         self._restart(first, "new")
+
+    def _restart_all(self, names: tuple[str, ...], release: str) -> None:
+        for name in names:
+            self._restart(name, release)
+        self._check_features()
+
+    def _expect_no_way_back(self) -> None:
+        """The previous release says that it is too old, and harms nothing by trying."""
+        for name in (CONTROLLERS[0], NODES[0]):
+            say(f"expect that {name} is refused with the previous release")
+            self._processes.stop_process(name)
+            self._processes.install(self._releases["previous"])
+            self._processes.start_process(name)
+            refused = self._processes.running.pop(name)
+            self._processes.install(self._releases["new"])
+            eventually(partial(self._expect_logged, name, "start a newer version"))
+            refused.kill()
+            refused.wait()
+            self._processes.start_process(name)
+            self._processes.await_health()
+        self._check_features()
+
+    def _expect_logged(self, name: str, text: str) -> None:
+        assert text in self._processes.log(name), f"{name} has not logged: {text}"
 
     def _restart(self, name: str, release: str) -> None:
         say(f"restart {name} with the {release} release")
