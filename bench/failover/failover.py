@@ -105,9 +105,7 @@ def measure_round(
 def failures_of(cluster: clusters.Cluster) -> dict[str, Callable[[], object]]:
     failures: dict[str, Callable[[], object]] = {"leader": cluster.kill_busiest}
     if isinstance(cluster, clusters.Weir):
-        failures["leader and active controller"] = lambda: cluster.kill_named(
-            "busiest-node", "active-controller"
-        )
+        failures["leader and active controller"] = cluster.kill_busiest_and_controller
     return failures
 
 

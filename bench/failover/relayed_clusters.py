@@ -6,9 +6,10 @@ brokers use. Each controller has a relay before it, and its log on the ordinary 
 """
 
 import contextlib
-import json
+import functools
 import pathlib
 import subprocess
+from typing import Any
 
 import clusters
 import kafka_admin
@@ -21,7 +22,7 @@ NODES = 3
 class Rig:
     def __init__(self, folder: pathlib.Path, cleanup: contextlib.ExitStack) -> None:
         self.folder = folder
-        self._cleanup = cleanup
+        self.cleanup = cleanup
         self._ports = clusters.free_ports(8 * NODES)
         self.disk = LoopDisk(folder / "disk", cleanup)
         self.broker_relay = self._new_relay()
@@ -41,61 +42,49 @@ class Rig:
         return (self.disk.path if broker == 0 else self.folder) / f"data-{broker}"
 
     def adopt(self, process: subprocess.Popen[bytes]) -> subprocess.Popen[bytes]:
-        self._cleanup.callback(process.wait)
-        self._cleanup.callback(process.kill)
+        self.cleanup.callback(process.wait)
+        self.cleanup.callback(process.kill)
         return process
 
     def _new_relay(self) -> Relay:
         relay = Relay(self._ports.pop(), self._ports.pop())
-        self._cleanup.callback(relay.close)
+        self.cleanup.callback(relay.close)
         return relay
 
 
-class RelayedWeir(clusters.Weir):
-    """It starts the processes itself, because `weir dev` cannot advertise other addresses."""
+class RelayedLauncher(clusters.WeirLauncher):
+    def __init__(self, rig: Rig, *arguments: Any) -> None:
+        self._rig = rig
+        super().__init__(*arguments)
 
+    def address(self, name: str, listener: str) -> str:
+        if name in self.controllers and listener == "internal":
+            return self._rig.controller_relays[self.controllers.index(name)].address
+        return super().address(name, listener)
+
+    def data_directories(self, name: str) -> str:
+        return str(self._rig.data_directory(0)) if name == self.nodes[0] else name
+
+    def flags(self, name: str) -> list[str]:
+        if name in self.controllers:
+            relay = self._rig.controller_relays[self.controllers.index(name)]
+            return [f"--listen={relay.target}", f"--advertise={relay.address}"]
+        listen, advertise = self._rig.internal_addresses(self.nodes.index(name))
+        return [f"--internal_listen={listen}", f"--advertise_internal={advertise}"]
+
+
+class RelayedWeir(clusters.Weir):
     def __init__(self, rig: Rig, bin_folder: pathlib.Path) -> None:
         self.rig = rig
-        self.dir = rig.folder
-        self.bin = bin_folder
-        self.nodes = NODES
-        self.topic_ids = {}
-        controllers = ",".join(relay.address for relay in rig.controller_relays)
-        endpoints = [rig.new_address() for _ in range(NODES)]
-        self.bootstrap = ",".join(endpoints)
-        self.kafka_bootstrap = ",".join(rig.new_address() for _ in range(NODES))
-        for i, relay in enumerate(rig.controller_relays):
-            data = self.dir / f"controller-{i}"
-            self._start("controller", i, listen=relay.target, advertise=relay.address, data=data)
-        self.children = [self._start_node(i, endpoints[i], controllers) for i in range(NODES)]
-        self.run("cluster", "init", "--controllers", controllers, "--wait", 60)
-        clusters.wait_for("Weir", 60, self._has_all_nodes)
+        launcher = functools.partial(RelayedLauncher, rig)
+        super().__init__(rig.folder, NODES, bin_folder, launcher=launcher)
+        self.children = [self.launcher.running[name] for name in self.launcher.nodes]
+        rig.cleanup.callback(self.stop)
+        # A node exits when its last data directory fails, which a fault may cause.
+        rig.cleanup.callback(self.launcher.running.pop, self.launcher.nodes[0])
 
     def active_controller(self) -> int:
-        return int(json.loads(self.ask("quorum", "status", "--format", "json"))["leader"]) - 1
-
-    def _has_all_nodes(self) -> bool:
-        seen = map(clusters.describe_cluster, self.kafka_bootstrap.split(","))
-        return all(each and len(each["brokers"]) == NODES for each in seen)
-
-    def _start_node(self, i: int, endpoint: str, controllers: str) -> subprocess.Popen[bytes]:
-        listen, advertise = self.rig.internal_addresses(i)
-        return self._start(
-            "storage",
-            i,
-            controllers=controllers,
-            data=self.rig.data_directory(i),
-            client_listen=endpoint,
-            kafka_listen=self.kafka_bootstrap.split(",")[i],
-            internal_listen=listen,
-            advertise_internal=advertise,
-        )
-
-    def _start(self, program: str, i: int, **flags: object) -> subprocess.Popen[bytes]:
-        line = [str(self.bin / program / program), f"--id={i + 1}"]
-        line += [f"--{name}={value}" for name, value in flags.items()]
-        with open(self.dir / f"{program}-{i + 1}.log", "wb") as log:
-            return self.rig.adopt(subprocess.Popen(line, stdout=log, stderr=log))
+        return self.launcher.controllers.index(self.launcher.active_controller())
 
 
 class RelayedKafka(clusters.Kafka):

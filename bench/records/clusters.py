@@ -2,13 +2,12 @@
 """Clusters of real processes on this machine: Weir's and Kafka's, started, asked and stopped alike."""
 
 import abc
+import contextlib
 import enum
 import json
 import os
 import pathlib
 import re
-import select
-import shlex
 import shutil
 import signal
 import socket
@@ -23,6 +22,10 @@ import kafka_admin
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(1, str(ROOT))
+
+from tests.stage.launcher import Launcher
+from tests.stage.stage import Stage
 
 # What an operator would set for throughput. Timeouts keep their defaults.
 KAFKA_TUNING = (
@@ -197,28 +200,34 @@ class Cluster(Brokers):
             os.kill(pid, signal.SIGCONT)
 
 
+class WeirLauncher(Launcher):
+    listeners = (*Launcher.listeners, "console", "schema_registry")
+    more_ports: tuple[str, ...] = ("http",)
+
+    def flags(self, name: str) -> list[str]:
+        return [f"--http_listen={self.address(name, 'http')}"]
+
+
 class Weir(Cluster):
+    """It fails if a process ends by itself, which failover would hide from clients."""
+
     def __init__(self, folder: pathlib.Path, nodes: int, bin_folder: pathlib.Path,
-                 node_flags: Sequence[str] = ()) -> None:
-        self.dir = folder / "weir"
+                 node_flags: Sequence[str] = (),
+                 launcher: Callable[..., WeirLauncher] = WeirLauncher) -> None:
         self.bin = bin_folder
         self.nodes = nodes
         self.topic_ids: dict[str, str] = {}
-        programs = self.wrap_programs(folder / "bin", node_flags) if node_flags else self.bin
-        self.run("dev", "start", "--dir", self.dir, "--bin", programs, "--nodes", nodes,
-                 "--controllers", 3 if nodes > 1 else 1)
-        nodes_running = [p for p in self.processes() if p["role"] == "node"]
-        self.bootstrap = ",".join(p["endpoint"] for p in nodes_running)
-        self.kafka_bootstrap = ",".join(p.get("kafka", "") for p in nodes_running)
-
-    def wrap_programs(self, place: pathlib.Path, node_flags: Sequence[str]) -> pathlib.Path:
-        """`weir dev` passes neither flags nor WEIR_* variables on to its nodes."""
-        place.mkdir()
-        (place / "controller").symlink_to(self.bin / "controller" / "controller")
-        command = shlex.join([str(self.bin / "storage" / "storage"), *node_flags])
-        (place / "storage").write_text(f'#!/bin/sh\nexec {command} "$@"\n')
-        (place / "storage").chmod(0o755)
-        return place
+        controllers = [f"controller-{i + 1}" for i in range(3 if nodes > 1 else 1)]
+        with contextlib.ExitStack() as undo:
+            stage = undo.enter_context(Stage(bin_folder, folder))
+            self.launcher = launcher(
+                stage, controllers, [f"node-{i + 1}" for i in range(nodes)], node_flags)
+            self.launcher.launch("--wait=60")
+            self.launcher.await_active_nodes()
+            undo.pop_all()
+        self.dir = stage.folder
+        self.bootstrap = self.launcher.addresses("client")
+        self.kafka_bootstrap = self.launcher.addresses("kafka")
 
     def run(self, *words: object, check: bool = True) -> str:
         line = [str(self.bin / "cli" / "weir"), *map(str, words)]
@@ -231,17 +240,16 @@ class Weir(Cluster):
         return self.run("--bootstrap", self.bootstrap, *words, check=check)
 
     def processes(self) -> list[dict[str, Any]]:
-        """Each with its name, role, pid and endpoint."""
-        listed = json.loads(self.run("dev", "status", "--dir", self.dir, "--format", "json"))
-        rows = listed if isinstance(listed, list) else listed["processes"]
-        found = []
-        for row in rows:
-            role = "node" if row["name"].startswith("node") else "controller"
-            found.append({**row, "role": role})
-        return found
+        """Those that run."""
+        address = self.launcher.address
+        return [{"name": name, "role": name.split("-")[0], "pid": process.pid,
+                 "log": self.dir / f"{name}.log", "metrics": address(name, "http"),
+                 "kafka": address(name, "kafka"),
+                 "schema_registry": f"http://{address(name, 'schema_registry')}"}
+                for name, process in sorted(self.launcher.running.items())]
 
     def pids(self) -> list[int]:
-        return [p["pid"] for p in self.processes() if p["pid"]]
+        return [p["pid"] for p in self.processes()]
 
     def create(self, topic: str, partitions: int, replicas: int, flushes: bool,
                configs: Mapping[str, object] | None = None) -> None:
@@ -258,59 +266,30 @@ class Weir(Cluster):
     def delete(self, topic: str) -> None:
         self.ask("topic", "delete", topic, "--yes")
 
-    def kill_named(self, *names: str) -> None:
-        self.run("dev", "kill", "--dir", self.dir, *names)
+    def node_at(self, kafka_endpoint: str) -> str:
+        return self.launcher.nodes[self.kafka_bootstrap.split(",").index(kafka_endpoint)]
 
     def kill(self, kafka_endpoint: str) -> None:
-        node = next(p for p in self.processes() if p.get("kafka") == kafka_endpoint)
-        with open(os.pidfd_open(node["pid"]), "rb") as ended:
-            self.kill_named(node["name"])
-            select.select([ended], [], [])
+        self.launcher.kill(self.node_at(kafka_endpoint))
 
     def kill_busiest(self) -> None:
-        self.kill_named("busiest-node")
+        self.launcher.kill(self.launcher.busiest_node())
 
     def kill_leader(self, topic: str, with_controller: bool) -> None:
-        leader = leaders_of(topic, self.kafka_bootstrap)[0]
-        node = next(p["name"] for p in self.processes() if p["kafka"] == leader)
-        self.kill_named(node, *(["active-controller"] if with_controller else []))
+        node = self.node_at(leaders_of(topic, self.kafka_bootstrap)[0])
+        self.launcher.kill(node, *([self.launcher.active_controller()] if with_controller else []))
+
+    def kill_busiest_and_controller(self) -> None:
+        self.launcher.kill(self.launcher.busiest_node(), self.launcher.active_controller())
 
     def restart_killed(self) -> None:
-        self.run("dev", "restart", "--dir", self.dir, "--killed")
+        self.launcher.restart_killed()
 
     def healthy(self) -> None:
         self.ask("cluster", "health", "--wait", "60")
 
     def stop(self) -> None:
-        self.run("dev", "stop", "--dir", self.dir, check=False)
-        shutil.rmtree(self.dir, ignore_errors=True)
-
-
-class CheckedWeir(Weir):
-    """Fails if a process ends by itself, which failover would hide from a test's clients."""
-
-    _killed = 0
-
-    def kill_named(self, *names: str) -> None:
-        super().kill_named(*names)
-        self._killed += len(names)
-
-    def restart_killed(self) -> None:
-        self._expect_no_crash()
-        super().restart_killed()
-        self._killed = 0
-
-    def stop(self) -> None:
-        try:
-            self._expect_no_crash()
-        finally:
-            super().stop()
-
-    def _expect_no_crash(self) -> None:
-        status = self.run("dev", "status", "--dir", self.dir, "--format", "json", check=False)
-        stopped = [each["name"] for each in json.loads(status) if not each["pid"]]
-        if len(stopped) > self._killed:
-            raise RuntimeError(f"{stopped} have ended, but the test killed only {self._killed}")
+        self.launcher.stage.close()
 
 
 class Kafka(Cluster):

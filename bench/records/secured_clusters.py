@@ -6,16 +6,18 @@ same certificate. They are administered through a PLAINTEXT listener, as the sup
 ANONYMOUS.
 """
 
+import functools
 import pathlib
 import secrets
-import shutil
 import subprocess
 from collections.abc import Sequence
+from typing import Any
 
 import clusters
 
 HOST = "127.0.0.1"
 MECHANISM = "SCRAM-SHA-256"
+SASL_PROTOCOLS = ("SASL_SSL", "SASL_PLAINTEXT")
 # Kafka checks PLAIN against its own settings, and Weir against the user's SCRAM keys.
 USER = "bench"
 PASSWORD = secrets.token_hex()
@@ -32,71 +34,45 @@ def issue_certificates(folder: pathlib.Path, bin_folder: pathlib.Path) -> pathli
 
 
 def sasl_endpoints() -> dict[str, str]:
-    protocols = ("SASL_SSL", "SASL_PLAINTEXT")
-    ports = clusters.free_ports(len(protocols))
-    return {protocol: f"{HOST}:{port}" for protocol, port in zip(protocols, ports, strict=True)}
+    ports = clusters.free_ports(len(SASL_PROTOCOLS))
+    return {each: f"{HOST}:{port}" for each, port in zip(SASL_PROTOCOLS, ports, strict=True)}
+
+
+class SecuredLauncher(clusters.WeirLauncher):
+    more_ports = (*clusters.WeirLauncher.more_ports, *SASL_PROTOCOLS)
+
+    def __init__(self, certs: pathlib.Path, *arguments: Any) -> None:
+        super().__init__(*arguments)
+        self._certs = certs
+
+    def flags(self, name: str) -> list[str]:
+        flags = [
+            f"--tls_cert={self._certs}/{name}.crt",
+            f"--tls_key={self._certs}/{name}.key",
+            f"--tls_ca={self._certs}/ca.crt",
+            "--authorization=enforce",
+            "--super_users=User:ANONYMOUS;User:CN=admin",
+        ]
+        if name in self.controllers:
+            return flags
+        sasl = ",".join(f"{each}://{self.address(name, each)}" for each in SASL_PROTOCOLS)
+        return [
+            *flags,
+            f"--kafka_listen=PLAINTEXT://{self.address(name, 'kafka')},{sasl}",
+            f"--sasl_mechanisms={MECHANISM},PLAIN",
+            f"--delegation_token_secret_file={self._certs}/token-secret",
+        ]
+
+    def launch(self, *init_options: str) -> None:
+        files = {"ca": "ca.crt", "cert": "admin.crt", "key": "admin.key"}
+        admin = (f"--tls-{option}={self._certs / file}" for option, file in files.items())
+        super().launch(*init_options, *admin)
 
 
 class SecuredWeir(clusters.Weir):
     def __init__(self, folder: pathlib.Path, bin_folder: pathlib.Path, certs: pathlib.Path) -> None:
-        self.dir = folder / "weir"
-        self.dir.mkdir()
-        self.bin = bin_folder
-        self.nodes = 1
-        self.topic_ids = {}
-        self.endpoints = sasl_endpoints()
-        addresses = [f"{HOST}:{port}" for port in clusters.free_ports(4)]
-        controller, internal, self.bootstrap, self.kafka_bootstrap = addresses
-        listeners = {"PLAINTEXT": self.kafka_bootstrap} | self.endpoints
-        self.children = [
-            self._start("controller", certs, f"--listen={controller}"),
-            self._start(
-                "node",
-                certs,
-                f"--controllers={controller}",
-                f"--client_listen={self.bootstrap}",
-                f"--internal_listen={internal}",
-                "--kafka_listen=" + ",".join(f"{name}://{at}" for name, at in listeners.items()),
-                f"--sasl_mechanisms={MECHANISM},PLAIN",
-                f"--delegation_token_secret_file={certs}/token-secret",
-            ),
-        ]
-        admin = ["--tls-ca", certs / "ca.crt"]
-        admin += ["--tls-cert", certs / "admin.crt", "--tls-key", certs / "admin.key"]
-        try:
-            self.run(*admin, "cluster", "init", "--controllers", controller, "--wait", 30)
-            self.healthy()
-        except SystemExit:
-            self.stop()
-            raise
-
-    def _start(self, role: str, certs: pathlib.Path, *flags: str) -> subprocess.Popen[bytes]:
-        program = "storage" if role == "node" else role
-        command = [
-            str(self.bin / program / program),
-            "--id=1",
-            f"--data={self.dir / role}",
-            f"--tls_cert={certs}/{role}-1.crt",
-            f"--tls_key={certs}/{role}-1.key",
-            f"--tls_ca={certs}/ca.crt",
-            "--authorization=enforce",
-            "--super_users=User:ANONYMOUS;User:CN=admin",
-            *flags,
-        ]
-        with open(self.dir / f"{role}.log", "wb") as log:
-            return subprocess.Popen(command, stdout=log, stderr=log)
-
-    def pids(self) -> list[int]:
-        return [child.pid for child in self.children]
-
-    def stop(self) -> None:
-        ended = [child for child in self.children if child.poll() is not None]
-        for child in self.children:
-            child.kill()
-            child.wait()
-        shutil.rmtree(self.dir, ignore_errors=True)
-        if ended:
-            raise RuntimeError(f"{ended} have ended by themselves")
+        super().__init__(folder, 1, bin_folder, launcher=functools.partial(SecuredLauncher, certs))
+        self.endpoints = {each: self.launcher.addresses(each) for each in SASL_PROTOCOLS}
 
 
 class SecuredKafka(clusters.Kafka):

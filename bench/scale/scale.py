@@ -12,7 +12,6 @@ import argparse
 import os
 import pathlib
 import resource
-import signal
 import sys
 import tempfile
 import time
@@ -52,12 +51,12 @@ def cpu_seconds_of(pids: list[int], work: Callable[[], None]) -> float:
     return clusters.cpu_seconds(pids) - before
 
 
-def victim_in(cluster: clusters.Cluster) -> int:
-    """The process of a broker that is neither the first one nor the active controller."""
-    first, *_, last = cluster.kafka_bootstrap.split(",")
-    if isinstance(cluster, clusters.Weir):
-        return int(next(each["pid"] for each in cluster.processes() if each["kafka"] == last))
-    return cluster.pids()[2 if kafka_admin.active_controller(first) == 1 else 1]
+def victim_in(cluster: clusters.Cluster) -> str:
+    """The endpoint of a broker that is neither the first one nor the active controller."""
+    first, second, last = cluster.kafka_bootstrap.split(",")
+    if isinstance(cluster, clusters.Weir) or kafka_admin.active_controller(first) == 1:
+        return last
+    return second
 
 
 def measure(load: Dimension, idle_seconds: float) -> Iterator[float]:
@@ -79,7 +78,7 @@ def measure(load: Dimension, idle_seconds: float) -> Iterator[float]:
     yield 1000 * sum(rounds) / len(rounds)
     yield clusters.memory_mb(pids)
     await_replication(True)
-    os.kill(victim_in(cluster), signal.SIGKILL)
+    cluster.kill(victim_in(cluster))
     yield seconds_of(load.use_again)
     await_replication(False)
     yield seconds_of(cluster.restart_killed) + seconds_of(lambda: await_replication(True))
@@ -105,9 +104,6 @@ def print_row(peer: str, name: str, times: float, options: argparse.Namespace) -
             return False
         finally:
             print(flush=True)
-            # A clean shutdown would checkpoint every log that is about to be deleted.
-            for pid in cluster.pids():
-                os.kill(pid, signal.SIGKILL)
             cluster.stop()
             os.sync()
     return True

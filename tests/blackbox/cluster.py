@@ -45,17 +45,6 @@ class Cluster(Launcher):
         partitions = self.ask("topic", "describe", topic)["partitions"]
         return [(each["leader_epoch"], each["isr"]) for each in partitions]
 
-    def active_controller(self) -> str:
-        found = []
-
-        def ask() -> None:
-            status = self.ask("quorum", "status")
-            assert status.get("leader") in IDS, status
-            found.append(f"controller-{status['leader']}")
-
-        eventually(ask)
-        return found[0]
-
     @contextlib.contextmanager
     def killed(self, name: str) -> Iterator[None]:
         self.kill(name)

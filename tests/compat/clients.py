@@ -100,7 +100,7 @@ class Trial:
             return clusters.Kafka(self.folder, 3, self.jars, KAFKA_SETTINGS)
         if self.options.secure:
             return SecuredWeir(3, pathlib.Path(self.options.bin).resolve())
-        return clusters.CheckedWeir(self.folder, 3, pathlib.Path(self.options.bin).resolve())
+        return clusters.Weir(self.folder, 3, pathlib.Path(self.options.bin).resolve())
 
     def prepare(self) -> None:
         programs.WITNESS.client()
@@ -112,7 +112,7 @@ class Trial:
 
     def harm(self) -> None:
         if isinstance(self.cluster, clusters.Weir):
-            self.cluster.kill_named("busiest-node", "active-controller")
+            self.cluster.kill_busiest_and_controller()
         else:
             self.cluster.kill_busiest()
         time.sleep(AWAY_S)
@@ -205,7 +205,7 @@ class Trial:
             if self.options.logs:
                 shutil.copytree(self.folder, self.options.logs, dirs_exist_ok=True,
                                 ignore=shutil.ignore_patterns("data", "partitions", "journal",
-                                                              "programs"))
+                                                              "programs", "bin"))
                 for log in self.cluster.dir.glob("*.log"):
                     shutil.copy(log, self.options.logs)
         finally:

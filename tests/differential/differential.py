@@ -137,7 +137,7 @@ def start(stack, options):
     else:
         kafka = clusters.Kafka(folder, 1, jars, SETTINGS + KAFKA_SETTINGS)
         stack.callback(kafka.stop)
-        weir = clusters.CheckedWeir(folder, 1, programs)
+        weir = clusters.Weir(folder, 1, programs)
     stack.callback(weir.stop)
     weir.ask("config", "set", *SETTINGS)
     definitions = wire.load_definitions(next(jars.glob("kafka-clients-*.jar")))

@@ -11,6 +11,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
+from tests.stage.launcher import HOST, Launcher
 from tests.stage.stage import PATIENCE_S, Stage, eventually
 
 CONTROLLERS = ("c1", "c2", "c3")
@@ -18,51 +19,40 @@ NODES = ("n1", "n2", "n3")
 READY = "takes part in the cluster"
 
 
+class MovingLauncher(Launcher):
+    """A controller's name is its place 0, wherever it listens."""
+
+    def __init__(self, stage: Stage) -> None:
+        self.place = 0
+        super().__init__(stage, CONTROLLERS, NODES)
+
+    def at(self, *names: str, place: int = 0) -> str:
+        return ",".join(f"{HOST}:{self.port(name, 'internal') + place}" for name in names)
+
+    def flags(self, name: str) -> list[str]:
+        both = ["--stop_wait_s=600", f"--controller_seeds={self.at('c1')},{self.at('c1', place=1)}"]
+        if name in NODES:
+            return both
+        here = self.at(name, place=self.place)
+        own = [f"--listen={here}", f"--advertise_direct={here}", f"--advertise={self.at(name)}"]
+        return [*both, *own]
+
+
 class Processes(unittest.TestCase):
     def setUp(self) -> None:
         self.stage = self.enterContext(Stage())
-        self.ports = {name: self.stage.free_ports() for name in CONTROLLERS + NODES}
-        self.running: dict[str, subprocess.Popen[bytes]] = {}
-        self.stage.environment["WEIR_BOOTSTRAP"] = self.at(*NODES)
-        self.start(*CONTROLLERS, *NODES)
-        self.weir("cluster init --controllers " + self.at(*CONTROLLERS))
+        self.cluster = MovingLauncher(self.stage)
+        self.at, self.command = self.cluster.at, self.cluster.command
+        self.kill, self.stop = self.cluster.kill, self.cluster.stop_process
+        self.running = self.cluster.running
+        self.cluster.launch()
         self.await_words(READY, *CONTROLLERS, *NODES)
         (self.stage.folder / "lines").write_text("".join(f"{n}\n" for n in range(1000)))
         self.create("orders")
 
-    def at(self, *names: str, place: int = 0) -> str:
-        return ",".join(f"127.0.0.1:{self.ports[name] + place}" for name in names)
-
-    def command(self, name: str, place: int = 0) -> list[str]:
-        """A controller's name is its place 0, wherever it listens."""
-        both = [
-            f"--id={name[1]}",
-            f"--data={name}",
-            "--stop_wait_s=600",
-            f"--controller_seeds={self.at('c1')},{self.at('c1', place=1)}",
-        ]
-        if name in CONTROLLERS:
-            here = self.at(name, place=place)
-            own = [f"--listen={here}", f"--advertise_direct={here}", f"--advertise={self.at(name)}"]
-            return ["weir-controller", *both, *own]
-        own = [
-            f"--{port}_listen={self.at(name, place=number)}"
-            for number, port in enumerate(("client", "internal", "kafka"))
-        ]
-        return ["weir-storage", *both, *own, f"--controllers={self.at(*CONTROLLERS)}"]
-
     def start(self, *names: str, place: int = 0) -> None:
-        for name in names:
-            self.running[name] = self.stage.start(*self.command(name, place), log=f"{name}.log")
-
-    def kill(self, *names: str) -> None:
-        for name in names:
-            self.running[name].kill()
-            self.running[name].wait()
-
-    def stop(self, name: str) -> None:
-        self.running[name].terminate()
-        self.assertEqual(self.running[name].wait(PATIENCE_S), 0)
+        self.cluster.place = place
+        self.cluster.start_process(*names)
 
     def await_words(self, words: str, *names: str) -> None:
         def check() -> None:
@@ -106,7 +96,7 @@ class Processes(unittest.TestCase):
 
     def test_empty_controllers_are_bootstrapped_and_added_without_their_names(self) -> None:
         def start_empty(*names: str, place: int = 1) -> None:
-            self.kill(*names)
+            self.kill(*(name for name in names if name in self.running))
             for name in names:
                 shutil.rmtree(self.stage.folder / name)
             self.start(*names, place=place)
@@ -151,7 +141,7 @@ class Processes(unittest.TestCase):
             self.weir("produce orders lines")
             self.assertIsNone(self.running[held].poll())
             self.start(gone)
-            self.assertEqual(self.running[held].wait(PATIENCE_S), 0)
+            self.assertEqual(self.running.pop(held).wait(PATIENCE_S), 0)
 
     def test_swapped_folders_and_bad_addresses_are_refused(self) -> None:
         self.weir("produce orders lines")
@@ -205,7 +195,8 @@ class Processes(unittest.TestCase):
         self.weir("produce orders lines")
         self.kill("c1", "c2", "c3")
         recover = ["weir", "quorum", "recover", "c1"]
-        new = ["--id", "1", "--advertise", self.at("c1"), "--nodes", self.at("n1")]
+        node = self.cluster.address("n1", "client")
+        new = ["--id", "1", "--advertise", self.at("c1"), "--nodes", node]
         self.ends([*recover, *new, "--yes"], 2, "has a cluster's metadata")
         for name in ("c1", "c2", "c3"):
             shutil.rmtree(self.stage.folder / name)

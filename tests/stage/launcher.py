@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Starts controllers and storage nodes on a stage, for tests that need more than `weir dev`.
+"""Starts controllers and storage nodes on a stage, for benchmarks and tests.
 
 A process's name ends with its id, as in n1 or controller-2. It logs to NAME.log, and a restart
 keeps the earlier log as NAME.1.log, NAME.2.log and so on. All processes end with the stage.
@@ -77,8 +77,9 @@ class Launcher:
 
     def await_active_nodes(self) -> None:
         def check() -> None:
-            found = self.ask("cluster", "info")
-            assert found["active_nodes"] == len(self.nodes), found
+            for name in self.nodes:
+                found = self.ask(f"--bootstrap={self.address(name, 'client')}", "cluster", "info")
+                assert found["active_nodes"] == len(self.nodes), found
 
         eventually(check)
 
@@ -107,6 +108,26 @@ class Launcher:
             process = self.running.pop(name)
             process.kill()
             process.wait()
+
+    def restart_killed(self) -> None:
+        self.expect_running()
+        self.start_process(*(name for name in self.names if name not in self.running))
+
+    def busiest_node(self) -> str:
+        """The first of those that lead the most partitions."""
+        busiest = max(self.ask("node", "list"), key=lambda node: node["leaders"])
+        return self.nodes[busiest["node"] - 1]
+
+    def active_controller(self) -> str:
+        found = []
+
+        def ask() -> None:
+            status = self.ask("quorum", "status")
+            assert status.get("leader") in range(1, len(self.controllers) + 1), status
+            found.append(self.controllers[status["leader"] - 1])
+
+        eventually(ask)
+        return found[0]
 
     def expect_running(self, *names: str) -> None:
         """Checks these, or all. It raises no AssertionError, which `eventually` would retry."""

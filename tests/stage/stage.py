@@ -61,9 +61,10 @@ def eventually(check: Callable[[], object]) -> None:
 
 
 class Stage(contextlib.ExitStack):
-    def __init__(self) -> None:
+    def __init__(self, programs: Path | None = None, parent: Path | None = None) -> None:
         super().__init__()
-        scratch = tempfile.TemporaryDirectory(prefix="weir-", dir=os.environ.get("TEST_TMPDIR"))
+        place = parent or os.environ.get("TEST_TMPDIR")
+        scratch = tempfile.TemporaryDirectory(prefix="weir-", dir=place)
         self.folder = Path(self.enter_context(scratch)).resolve()
         self._children: list[subprocess.Popen[bytes]] = []
         self.callback(self._expect_no_crash)
@@ -71,7 +72,7 @@ class Stage(contextlib.ExitStack):
         self._blocks = itertools.count(os.getpid() * 37)
         (self.folder / "bin").mkdir()
         for name, path in PROGRAMS.items():
-            (self.folder / "bin" / name).symlink_to(built() / path)
+            (self.folder / "bin" / name).symlink_to((programs or built()) / path)
         # Nothing of the caller's may lead a command to a cluster of theirs.
         self.environment = {
             "PATH": f"{self.folder}/bin:{PATH}",

@@ -160,7 +160,7 @@ def mirror_kafka(on: Stage) -> None:
 def mirror_weir(on: Stage) -> None:
     if not isinstance(on.cluster, clusters.Weir | SecuredWeir):
         raise NotImplementedError
-    mirror(on, clusters.CheckedWeir(on.folder, 1, on.cluster.bin))
+    mirror(on, clusters.Weir(on.folder, 1, on.cluster.bin))
 
 
 def shout(on: Stage) -> None:

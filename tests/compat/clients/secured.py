@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A Weir cluster with SASL_SSL and enforced ACLs, for `clients.py --secure`."""
 
-import collections
-import os
 import pathlib
 import secrets
 import socket
@@ -23,9 +21,8 @@ FIND_COORDINATOR = 10
 
 class SecuredWeir(clusters.Cluster):
     def __init__(self, nodes: int, programs: pathlib.Path, flags: Sequence[str] = ()) -> None:
-        os.environ["WEIR_BIN"] = str(programs)
         self.bin = programs
-        self._stage = Stage()
+        self._stage = Stage(programs)
         self.dir = self._stage.folder
         try:
             self._start(nodes, flags)
@@ -85,24 +82,14 @@ class SecuredWeir(clusters.Cluster):
 
     def kill_busiest(self) -> None:
         """The node that leads the most partitions, and the active controller."""
-        leaders = collections.Counter(
-            each["leader"] for each in self.weir.weir_json("partition list")
-        )
-        controller = self.weir.weir_json("quorum status")["leader"]
-        self.weir.kill(f"n{leaders.most_common(1)[0][0]}")
-        self.weir.kill(f"c{controller}")
+        self.weir.kill(self.weir.busiest_node(), self.weir.active_controller())
 
     def kill_leader(self, topic: str, with_controller: bool) -> None:
         leader = self.weir.weir_json(f"partition list {topic}")[0]["leader"]
-        controller = self.weir.weir_json("quorum status")["leader"]
-        self.weir.kill(f"n{leader}")
-        if with_controller:
-            self.weir.kill(f"c{controller}")
+        self.weir.kill(f"n{leader}", *([self.weir.active_controller()] if with_controller else []))
 
     def restart_killed(self) -> None:
-        for name in self.weir.names:
-            if name not in self.weir.running:
-                self.weir.start_process(name)
+        self.weir.restart_killed()
 
     def healthy(self) -> None:
         self.weir.weir("cluster health --wait 60")

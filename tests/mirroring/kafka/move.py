@@ -166,7 +166,7 @@ def run_on_weir(applications, weir):
 def keep_logs(folder, weir, logs):
     (folder / "mirror.log").write_text(weir.ask("mirror", "describe", "main", check=False))
     logs.mkdir(parents=True, exist_ok=True)
-    for log in [*folder.glob("*.log"), *folder.glob("kafka/*/out.log"), *weir.dir.glob("logs/*")]:
+    for log in [*folder.glob("*.log"), *folder.glob("kafka/*/out.log"), *weir.dir.glob("*.log")]:
         shutil.copy(log, logs / "-".join(log.relative_to(folder).parts))
 
 
@@ -180,7 +180,7 @@ def move(options, stack):
     else:
         kafka = source.Source(folder, jars)
     stack.callback(kafka.stop)
-    weir = clusters.CheckedWeir(folder, 3, built())
+    weir = clusters.Weir(folder, 3, built())
     stack.callback(weir.stop)
     if options.logs:
         stack.callback(keep_logs, folder, weir, options.logs)

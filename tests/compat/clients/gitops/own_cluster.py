@@ -30,9 +30,7 @@ def with_two_racks(on: Stage) -> clusters.Cluster:
     """Four nodes, the even ones in rack-0 and the odd ones in rack-1."""
     programs = with_flags(on, "--rack=rack-$((id % 2))")
     is_secured = isinstance(on.cluster, SecuredWeir)
-    cluster = (
-        SecuredWeir(4, programs) if is_secured else clusters.CheckedWeir(on.folder, 4, programs)
-    )
+    cluster = SecuredWeir(4, programs) if is_secured else clusters.Weir(on.folder, 4, programs)
     on.callback(cluster.stop)
     return cluster
 
@@ -42,6 +40,6 @@ def with_authorization(on: Stage) -> clusters.Cluster:
     if isinstance(on.cluster, SecuredWeir):
         return on.cluster
     flags = "--authorization=log --super_users=User:admin"
-    cluster = clusters.CheckedWeir(on.folder, 1, with_flags(on, flags, flags))
+    cluster = clusters.Weir(on.folder, 1, with_flags(on, flags, flags))
     on.callback(cluster.stop)
     return cluster
