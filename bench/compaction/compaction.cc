@@ -69,8 +69,7 @@ std::vector<Batch> Written(Compression compression) {
     header->leader_epoch = LeaderEpoch(1);
     header->attributes = static_cast<int16_t>(compression);
     Bytes bytes = records::AssembleBatch(
-        *header, compaction::SealRecords(compression,
-                                         std::string(plain.view().substr(records::kHeaderBytes))));
+        *header, codec::Compress(compression, plain.view().substr(records::kHeaderBytes)));
     batches.push_back({*records::ParseBatch(bytes.view()), bytes});
   }
   return batches;

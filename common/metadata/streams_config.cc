@@ -11,7 +11,6 @@ StreamsGroupConfig StreamsGroupConfigOf(const Image& image, const std::string& g
   config.members_max = static_cast<size_t>(ClusterNumberOf(image, "group.streams.max.size"));
   config.initial_delay = settings.Time("streams.initial.rebalance.delay.ms");
   config.standby_replicas = static_cast<int32_t>(settings.Number("streams.num.standby.replicas"));
-  config.warmup_replicas = static_cast<int32_t>(settings.Number("streams.num.warmup.replicas"));
   config.acceptable_recovery_lag = settings.Number("streams.acceptable.recovery.lag");
   config.task_offset_interval = settings.Time("streams.task.offset.interval.ms");
   return config;

@@ -16,7 +16,6 @@ struct StreamsGroupConfig : GroupConfig {
   size_t members_max = 0;
   Duration initial_delay{};
   int32_t standby_replicas = 0;
-  int32_t warmup_replicas = 0;
   int64_t acceptable_recovery_lag = 0;
   Duration task_offset_interval{};
 };

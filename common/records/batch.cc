@@ -167,13 +167,6 @@ void Stamp(char* batch, Offset base_offset, LeaderEpoch leader_epoch) {
   codec::StoreBigEndian<int32_t>(leader_epoch.value(), batch + kLengthCountsFrom);
 }
 
-Bytes StampedFront(std::string_view batch, Offset base_offset, LeaderEpoch leader_epoch) {
-  CHECK_GE(batch.size(), kHeaderBytes);
-  std::string front(batch.substr(0, kStampedBytes));
-  Stamp(front.data(), base_offset, leader_epoch);
-  return Bytes::FromString(std::move(front));
-}
-
 Bytes RestampedFront(std::string_view batch, int16_t attributes, WallTime max_timestamp) {
   constexpr size_t kMaxTimestampAt = 35;
   CHECK_GE(batch.size(), kHeaderBytes);

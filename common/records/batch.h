@@ -87,11 +87,7 @@ Answer<void> CheckCounts(const BatchHeader& header);
 // `batch` is exactly one.
 Answer<void> CheckRecords(const BatchHeader& header, std::string_view batch);
 
-// The first kStampedBytes of `batch` as a leader writes them: with its offset and its epoch. The
-// rest of the batch stays as it is.
-Bytes StampedFront(std::string_view batch, Offset base_offset, LeaderEpoch leader_epoch);
-
-// The same in place.
+// Writes the offset and the epoch into the first kStampedBytes of `batch`, as a leader does.
 void Stamp(char* batch, Offset base_offset, LeaderEpoch leader_epoch);
 
 // The first kHeaderBytes of `batch`, which is whole, with other attributes and another largest

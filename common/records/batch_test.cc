@@ -81,8 +81,7 @@ TEST(Batch, ReadsBackWhatWasBuilt) {
 
 TEST(Batch, IsStampedOutsideItsChecksum) {
   std::string batch = ThreeRecords().ToString();
-  Bytes front = StampedFront(batch, Offset(500), LeaderEpoch(9));
-  batch.replace(0, kStampedBytes, front.view());
+  Stamp(batch.data(), Offset(500), LeaderEpoch(9));
   auto header = ParseBatch(batch);
   ASSERT_TRUE(header) << header.error();
   EXPECT_EQ(header->base_offset, Offset(500));

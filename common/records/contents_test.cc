@@ -25,9 +25,9 @@ Bytes Plain(int count) {
                 std::span<const Header>(headers, static_cast<size_t>(i % 3)));
   }
   builder.SetProducer(ProducerId(7), ProducerEpoch(3), 2'147'483'640);
-  Bytes batch = builder.Build();
-  return Bytes::FromString(StampedFront(batch.view(), Offset(500), LeaderEpoch(9)).ToString() +
-                           std::string(batch.view().substr(kStampedBytes)));
+  std::string batch = builder.Build().ToString();
+  Stamp(batch.data(), Offset(500), LeaderEpoch(9));
+  return Bytes::FromString(std::move(batch));
 }
 
 std::string Told(RecordReader reader) {

@@ -95,10 +95,6 @@ Bytes FromCoreBuffer(grpc_byte_buffer* buffer) {
   return Bytes(std::move(held), view);
 }
 
-grpc::Status ToGrpcStatus(const CallStatus& status) {
-  return grpc::Status(static_cast<grpc::StatusCode>(status.code), status.message, status.details);
-}
-
 CallStatus FromGrpcStatus(const grpc::Status& status) {
   return {static_cast<StatusCode>(status.error_code()), status.error_message(),
           status.error_details()};

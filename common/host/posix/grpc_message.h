@@ -22,7 +22,6 @@ Bytes FromByteBuffer(const grpc::ByteBuffer& buffer);
 grpc_byte_buffer* ToCoreBuffer(const Pieces& pieces);
 Bytes FromCoreBuffer(grpc_byte_buffer* buffer);
 
-grpc::Status ToGrpcStatus(const CallStatus& status);
 CallStatus FromGrpcStatus(const grpc::Status& status);
 
 // The metadata key in which a client says what it calls itself.

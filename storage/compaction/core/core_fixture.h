@@ -39,7 +39,7 @@ inline Bytes Compressed(const Bytes& batch, records::Compression compression) {
   if (!header || compression == records::Compression::kNone) return batch;
   header->attributes = static_cast<int16_t>(header->attributes | static_cast<int16_t>(compression));
   return records::AssembleBatch(
-      *header, SealRecords(compression, std::string(batch.view().substr(records::kHeaderBytes))));
+      *header, codec::Compress(compression, batch.view().substr(records::kHeaderBytes)));
 }
 
 // The batch as the leader of `epoch` stamps it.

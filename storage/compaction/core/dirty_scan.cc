@@ -26,7 +26,6 @@ bool DirtyScan::Take(const BatchHeader& header, std::string_view batch) {
       mapped_end_ = record.offset;
       return false;
     }
-    ++records_;
   }
   mapped_end_ = header.end_offset();
   if (header.is_idempotent()) last_of_producers_[header.producer_id] = header.last_offset();

@@ -33,7 +33,6 @@ class DirtyScan {
 
   // The last record of each key below it is in the map; with ReachedEnd, or where the scan ended.
   Offset mapped_end() const { return mapped_end_; }
-  int64_t records() const { return records_; }
   // Batches whose records nobody can read, though they are what their producer sent: where they
   // were taken unread. Whatever their keys are, they supersede nothing.
   int64_t unreadable() const { return unreadable_; }
@@ -46,7 +45,6 @@ class DirtyScan {
   Offset mapped_end_;
   OffsetMap* const map_;
   const AbortedRanges aborted_;
-  int64_t records_ = 0;
   int64_t unreadable_ = 0;
   std::map<ProducerId, Offset> last_of_producers_;
   std::string room_;

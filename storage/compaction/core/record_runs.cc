@@ -11,12 +11,6 @@
 namespace weir::compaction {
 
 using records::BatchHeader;
-using records::Compression;
-
-std::string SealRecords(Compression compression, std::string records) {
-  if (compression == Compression::kNone) return records;
-  return codec::Compress(compression, records);
-}
 
 bool ReadRecords(const BatchHeader& header, std::string_view batch, std::string* room,
                  std::vector<RecordRun>* runs) {

@@ -21,9 +21,6 @@ struct RecordRun {
   bool is_tombstone = false;
 };
 
-// The records' bytes as they stand in a batch of that compression.
-std::string SealRecords(records::Compression compression, std::string records);
-
 // All records of the batch, or none where they cannot be read. Their keys are views into `*room`.
 bool ReadRecords(const records::BatchHeader& header, std::string_view batch, std::string* room,
                  std::vector<RecordRun>* runs);

@@ -133,7 +133,6 @@ host::Task<Result<RunReport>> Run::Go() {
   scope.aborted = std::move(*aborted);
   if (auto mapped = co_await MapDirty(); !mapped) co_return std::unexpected(mapped.error());
   report_.clean_end = scope.mapped_end = scan_->mapped_end();
-  report_.records_mapped = scan_->records();
   report_.keys = map_.size();
   report_.map_bytes = map_.bytes();
   if (report_.clean_end == cleanable_.first_dirty) co_return report_;

@@ -38,7 +38,6 @@ struct RunReport {
   // Batches that stay as they are, for nobody can read their records.
   int64_t unreadable = 0;
   // Of what was dirty.
-  int64_t records_mapped = 0;
   size_t keys = 0;
   size_t map_bytes = 0;
 };

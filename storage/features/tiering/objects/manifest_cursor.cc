@@ -29,12 +29,6 @@ EntryFilter EndsAbove(Offset offset) {
   return [offset](const ManifestEntry& entry) { return entry.end > offset; };
 }
 
-EntryFilter ReachesTime(WallTime at, Offset from) {
-  return [at, from](const ManifestEntry& entry) {
-    return entry.end > from && entry.largest_timestamp >= at;
-  };
-}
-
 ManifestCursor::ManifestCursor(ManifestLoader loader, std::optional<ObjectId> manifest,
                                EntryFilter filter)
     : loader_(std::move(loader)), filter_(std::move(filter)), to_load_(manifest) {}

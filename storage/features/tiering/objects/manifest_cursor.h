@@ -30,8 +30,6 @@ ManifestLoader LoaderFor(host::ObjectStore& store, PartitionKeys keys);
 using EntryFilter = std::function<bool(const ManifestEntry&)>;
 
 EntryFilter EndsAbove(Offset offset);
-// Objects that end above `from` and have a timestamp of `at` or later.
-EntryFilter ReachesTime(WallTime at, Offset from);
 
 class ManifestCursor {
  public:
