@@ -10,7 +10,6 @@
 
 #include "common/base/excerpt.h"
 #include "common/base/strings.h"
-#include "common/metadata/cluster_config.h"
 
 namespace weir::metadata {
 namespace {

@@ -6,7 +6,6 @@
 
 #include "common/base/concat.h"
 #include "common/base/excerpt.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
 #include "controller/decide/limits.h"

@@ -2,7 +2,6 @@
 // Unfence, fence and stop: a node's way through its states, and its leaderships with it.
 #include <algorithm>
 
-#include "common/metadata/cluster_config.h"
 #include "controller/decide/decisions.h"
 #include "controller/decide/directory_marks.h"
 #include "controller/decide/draft.h"

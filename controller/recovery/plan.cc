@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/era/era.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/mirror.h"
 #include "common/metadata/route.h"

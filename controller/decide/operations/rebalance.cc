@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "common/metadata/cluster_config.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/decide/operations/ledger.h"
 

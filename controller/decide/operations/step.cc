@@ -5,7 +5,6 @@
 #include <map>
 #include <utility>
 
-#include "common/metadata/cluster_config.h"
 #include "controller/decide/move.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/decide/operations/drains.h"

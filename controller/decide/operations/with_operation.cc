@@ -2,7 +2,6 @@
 // Moves, drains and upgrades are decided without a thought of operations. Here they get theirs.
 #include <utility>
 
-#include "common/metadata/cluster_config.h"
 #include "controller/decide/move.h"
 #include "controller/decide/operations/decisions.h"
 #include "controller/decide/operations/drains.h"

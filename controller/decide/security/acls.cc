@@ -3,7 +3,6 @@
 #include <functional>
 #include <string>
 
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/security_records.h"
 #include "common/security/admin/acl_search.h"
 #include "common/security/admin/names.h"

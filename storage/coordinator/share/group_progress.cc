@@ -6,7 +6,6 @@
 #include <set>
 
 #include "common/base/planted_bug.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/topic_name.h"
 #include "storage/coordinator/group/membership.h"
 #include "storage/coordinator/share/obsolete_records.h"

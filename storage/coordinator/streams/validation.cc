@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "common/metadata/cluster_config.h"
 #include "storage/coordinator/group/state.h"
 #include "storage/coordinator/streams/topic_plan.h"
 

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/schema_prefix.h"
 #include "common/records/routed_batch.h"
 #include "common/security/identity.h"

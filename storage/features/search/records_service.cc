@@ -9,7 +9,6 @@
 
 #include "common/consent/plan.h"
 #include "common/edge/serve.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/topic_config.h"
 #include "common/records/batch_builder.h"
@@ -82,9 +81,7 @@ host::Task<Answer<Pieces>> DownloadRecord(storage::InternalClient client, host::
   download.set_partition(request.partition());
   download.set_offset(request.offset());
   download.set_key(request.key());
-  if (request.decoded()) {
-    *download.mutable_client() = DecodingClientOf(caller);
-  }
+  if (request.decoded()) *download.mutable_client() = DecodingClientOf(caller);
   auto response = co_await client.Call(client.LeaderOf(selection->topic, request.partition()),
                                        node::v1::LeaderRecords::kDownload, edge::Encode(download),
                                        storage::kLeaderTimeout);

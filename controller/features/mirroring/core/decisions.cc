@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/base/excerpt.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/mirror_records.h"
 #include "common/metadata/topic_name.h"
 #include "common/mirroring/settings.h"

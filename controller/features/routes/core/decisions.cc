@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "common/base/excerpt.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/group_settings.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/route_records.h"

@@ -141,11 +141,9 @@ AdminCall<v1::CreateMirrorResponse> CreateMirror(MirrorDirectory mirrors,
   if (!name) co_return std::unexpected(name.error());
   const auto definition = ValidDefinition({request.spec(), request.secrets()});
   if (!definition) co_return std::unexpected(definition.error());
-  Answer<void> ready = co_await mirrors.CatchUp();
-  if (ready) {
-    ready = CheckHttpAuthorities(mirrors.core().host, definition->spec.source().http_ca_pem());
-  }
-  if (!ready) co_return std::unexpected(ready.error());
+  CO_RETURN_IF_ERROR(co_await mirrors.CatchUp());
+  CO_RETURN_IF_ERROR(
+      CheckHttpAuthorities(mirrors.core().host, definition->spec.source().http_ca_pem()));
   const auto existing = mirrors.Find(request.name());
   if (existing && !mirrors.IsRepeated(request.request_id())) {
     co_return Refuse(ErrorCode::kDuplicateResource,

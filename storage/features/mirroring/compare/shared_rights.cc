@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/host/work.h"
-#include "common/metadata/cluster_config.h"
 #include "common/mirroring/fingerprints.h"
 #include "common/security/authorizer.h"
 #include "storage/features/mirroring/source/acls.h"

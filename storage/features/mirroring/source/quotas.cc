@@ -2,7 +2,6 @@
 #include "storage/features/mirroring/source/quotas.h"
 
 #include "common/host/work.h"
-#include "common/metadata/cluster_config.h"
 #include "storage/features/mirroring/source/core/echoes.h"
 
 namespace weir::mirror {

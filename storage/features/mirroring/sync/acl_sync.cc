@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/security_records.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
@@ -111,8 +110,7 @@ host::Task<RoundResult> AclSync::Follow() {
 }
 
 AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
-  Wanted wanted{source.copied};
-  wanted.echoes = source.echoes;
+  Wanted wanted{.acls = source.copied, .echoes = source.echoes};
   const UncopiedRoles uncopied = UncopiedRolesOf(source, scope_.image());
   for (const std::string& name : uncopied.denying_nobody) {
     source.refused.push_back("role " + security::Quoted(name) +

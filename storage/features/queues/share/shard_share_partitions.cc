@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "common/metadata/cluster_config.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::share {

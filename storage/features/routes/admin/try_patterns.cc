@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/cluster_config.h"
 #include "common/pattern/rule_set.h"
 #include "common/pattern/version.h"
 #include "proto/admin/routes.pb.h"

@@ -8,8 +8,6 @@
 #include <utility>
 
 #include "common/host/sleep.h"
-#include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "storage/features/schemas/core/decide.h"
 #include "storage/features/schemas/core/restoration.h"
 

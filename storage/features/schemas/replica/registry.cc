@@ -7,7 +7,6 @@
 #include "common/base/planted_bug.h"
 #include "common/host/homebound.h"
 #include "common/host/sleep.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/mirror.h"
 #include "common/mirroring/settings.h"
 #include "proto/admin/mirrors.pb.h"

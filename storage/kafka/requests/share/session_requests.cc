@@ -5,7 +5,6 @@
 #include <memory>
 #include <string>
 
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/share_config.h"
 #include "storage/broker/share/share_partitions.h"
 

@@ -9,7 +9,6 @@
 
 #include "common/base/concat.h"
 #include "common/base/planted_bug.h"
-#include "common/metadata/cluster_config.h"
 #include "common/metadata/group_config_table.h"
 #include "common/metadata/topic_config.h"
 #include "common/metadata/topic_config_table.h"

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "common/base/concat.h"
-#include "common/metadata/cluster_config.h"
 #include "common/mirroring/acls.h"
 #include "common/mirroring/fingerprints.h"
 #include "common/security/admin/names.h"

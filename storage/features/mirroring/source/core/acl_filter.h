@@ -40,7 +40,7 @@ SourceAcls WithoutStaleEchoes(SourceAcls source, const admin::v1::MirrorSpec& sp
 SourceAcls WithNamedRoles(SourceAcls source, const std::vector<uint64_t>& copied_members,
                           const security::State& here);
 
-// The roles that the copied ACLs name, if either cluster is too old to copy their members.
+// The roles that the copied ACLs name, if the source does not tell their members.
 struct UncopiedRoles {
   // A DENY names each, and this cluster has no such role.
   std::set<std::string> denying_nobody;
