@@ -150,7 +150,7 @@ std::vector<GroupSetting> OfStreamsGroups() {
        {"group.streams.max.standby.replicas", "2"}},
       {"streams.num.warmup.replicas",
        Whole("group.streams.num.warmup.replicas", "2", 0, kIntMax,
-             "How many tasks may warm up at a time."),
+             "It has no effect, because Weir assigns no warm-up tasks."),
        {},
        {"group.streams.max.warmup.replicas", "20"}},
       {"streams.task.offset.interval.ms",
