@@ -282,6 +282,65 @@ TEST_P(Stored, InABucketIsRestoredWithoutItsCluster) {
 INSTANTIATE_TEST_SUITE_P(Formats, Stored, testing::ValuesIn(Versions()),
                          [](const auto& version) { return version.param; });
 
+// The archives of make_additions.py, which says how each state came about.
+class Addition : public Stored {
+ protected:
+  static void ExpectEventually(const OldCluster& cluster, const std::string& condition) {
+    SetWords(cluster);
+    const chaos::Ended ended =
+        chaos::Run({"/bin/bash", "-c", "until " + condition + "; do sleep 0.1; done"});
+    EXPECT_EQ(ended.code, 0) << condition << "\n" << ended.output;
+  }
+
+  static void ExpectRefusesFirstBatchAgain(const OldCluster& cluster) {
+    PlainClient client(cluster.nodes());
+    const std::string topic_id = client.Locate("orders").topic_id();
+    const Bytes first = BatchAt(client, topic_id, 0, 0);
+    const auto header = records::ParseHeader(first.view());
+    ASSERT_TRUE(header);
+    std::string sent = first.ToString().substr(0, header->size());
+    records::Stamp(sent.data(), Offset(0), LeaderEpoch(-1));
+    const std::string trouble = client.Append(topic_id, 0, Bytes::FromString(sent)).trouble;
+    EXPECT_TRUE(trouble.contains("may be stored already")) << trouble;
+  }
+};
+
+TEST_F(Addition, ALogWithACorruptTailGetsItsRecordsBack) {
+  OldCluster cluster(PathOf("v21", "corrupt-tail.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Start(&said)) << said;
+  ExpectOpensWhole(cluster, "v21", "corrupt-tail.jsonl", false);
+  ExpectEventually(cluster, R"(! ls "$WEIR_FOLDER"/node-1/partitions/*/weir-corrupt-tail)");
+}
+
+TEST_F(Addition, ASnapshotRecognizesTheRetryOfAnEvictedProducer) {
+  OldCluster cluster(PathOf("v22", "evicted-producers.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Start(&said)) << said;
+  ExpectRefusesFirstBatchAgain(cluster);
+  ExpectOpensWhole(cluster, "v22", "evicted-producers.jsonl", false);
+}
+
+TEST_F(Addition, ADataObjectRecognizesTheRetryOfAnEvictedProducer) {
+  OldCluster cluster(PathOf("v22", "evicted-producers.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Restore(&said)) << said;
+  ExpectRefusesFirstBatchAgain(cluster);
+  ExpectOpensWhole(cluster, "v22", "evicted-producers.jsonl", false);
+}
+
+TEST_F(Addition, APlannedDeadLetterIsNotWrittenAgain) {
+  OldCluster cluster(PathOf("v22", "dead-letter-plan.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Start(&said)) << said;
+  ExpectEventually(cluster,
+                   "weir queue describe workers --format json | jq -e '.dead_letters == 1'");
+  PlainClient client(cluster.nodes());
+  const Listing listing = ListedIn(TextOf("v22", "dead-letter-plan.jsonl"));
+  ExpectHolds(client.Records(client.Locate("jobs"), 0), listing.at({"jobs", 0}), false);
+  EXPECT_EQ(client.Records(client.Locate("dlq.workers"), 0).size(), 1U) << client.trouble();
+}
+
 // //tests/api:wire_test looks for the lines of the protocols.
 TEST(Surface, HasAllCommandsAndFlagsThatItHad) {
   const Lines now = OfferedCommands();

@@ -7,6 +7,9 @@
 #
 # PROGRAMS has that version's weir, controller and storage, and may have //tests/compat:fixture.
 # A minute or two; ends what it started.
+#
+# The fixture must contain what its version adds, and additions_test.py must say where. If these
+# clusters do not store it, extend this script, or make a small archive with make_additions.py.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 programs=${1:?where are the programs?}
@@ -318,6 +321,11 @@ write widened 50 lz4 > /dev/null
 # Before the snapshot that the changes bring about.
 begin_rebalance
 "$fixture" "$WEIR_BOOTSTRAP" change 10100
+# A restart moves the changes from RocksDB's log into a table, which packs to an eighth of the size.
+for controller in controller-{1..3}; do
+  weir dev restart --dir "$WEIR_FOLDER" "$controller" 2> /dev/null
+  until weir config set segment.jitter.ms=1 > /dev/null; do sleep 0.1; done
+done
 # Behind the snapshot, in the log.
 admit bob > /dev/null
 for topic in compacted bounded; do
