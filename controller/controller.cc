@@ -57,10 +57,15 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
                                               service::AllFeatures(), disks_.get());
   observers_.list = {sessions_.get(), upkeep_.get(), stepper_.get(), internal_replication_.get(),
                      health_.get()};
-  observers_.image_changed = [this](const metadata::Image& image) {
-    security_->Publish(image);
-    CheckLevels(image);
-  };
+  observers_.image_changed =
+      [this, logged = metadata::Image().features](const metadata::Image& image) mutable {
+        security_->Publish(image);
+        if (logged == image.features) return;
+        logged = image.features;
+        for (const auto& [name, level] : logged)
+          LOG(INFO) << "feature " << name << " is at level " << level;
+        CheckLevels(image);
+      };
   observers_.active_in = [this](Term term) {
     beacon_.SetActiveTerm(term);
     stop_calls_.SetActive(term > Term(0));
