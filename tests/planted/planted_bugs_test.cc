@@ -88,7 +88,7 @@ constexpr Planted kPlanted[] = {
     {"coordinator: leads before its log is folded", "members_come_and_go", 20, 2},
     {"coordinator: transactional offsets join a plain batch", "a_chain_is_exactly_once", 20, 2},
     {"transaction: an old epoch goes on", "a_chain_is_exactly_once", 20, 2},
-    {"transaction: complete before all markers", "a_chain_is_exactly_once", 50, 4},
+    {"transaction: complete before all markers", "a_chain_is_exactly_once", 120, 78},
     {"transaction: appends are not verified", "a_chain_is_exactly_once", 20},
     {"log: aborted transactions are forgotten", "transactions_are_compacted", 20},
     {"partition: committed reads pass open transactions", "a_chain_is_exactly_once", 20, 2},
