@@ -25,7 +25,8 @@ Result<std::string> DecodeText(std::string bytes) {
   Utf8Buffer buffer(std::move(bytes), nothing);
   std::string text(std::istreambuf_iterator<char>(&buffer), {});
   text.erase(0, text.size() - WithoutByteOrderMark(text).size());
-  absl::StrReplaceAll({{"\r\n", "\n"}, {"\r", "\n"}}, &text);
+  // The first is what Windows makes of a CRLF that a program writes in text mode.
+  absl::StrReplaceAll({{"\r\r\n", "\n"}, {"\r\n", "\n"}, {"\r", "\n"}}, &text);
   const std::string_view valid = std::string_view(text).substr(0, text.find('\0'));
   if (valid.size() == text.size() && !buffer.is_malformed()) return text;
   return Fail(Error::Kind::kInvalid, Concat("line ", std::ranges::count(valid, '\n') + 1,

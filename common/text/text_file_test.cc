@@ -22,6 +22,7 @@ TEST(TextFile, GivesUtf8WithLineFeedsOrNamesTheLineThatIsNotText) {
            {text, text},
            {"é\r\n😀\r\n", text},
            {"é\r😀\r", text},
+           {"é\r\r\n😀\r\r\n", text},
            {"\xEF\xBB\xBFé\r\n😀\n", text},
            {"\xFF\xFE\xE9\0\r\0\n\0\x3D\xD8\0\xDE\n\0"s, text},
            {"\xFE\xFF\0\xE9\0\r\0\n\xD8\x3D\xDE\0\0\n"s, text},
