@@ -94,6 +94,8 @@ host::Task<Answer<void>> SchemaCopier::CopyWithReferences(SubjectVersion key,
                                                           const Listing* listing) {
   std::vector<SubjectVersion> stack = {key};
   std::set<SubjectVersion> expanded;
+  // The stack has a version once for each schema on the path that references it.
+  std::set<SubjectVersion> referenced_versions;
   while (!stack.empty()) {
     const SubjectVersion next = stack.back();
     Answer<Missing> missing;
@@ -108,7 +110,8 @@ host::Task<Answer<void>> SchemaCopier::CopyWithReferences(SubjectVersion key,
       continue;
     }
     if (!expanded.insert(next).second) co_return Conflict("its references form a cycle");
-    if (expanded.size() + stack.size() + missing->size() > 2 * kReferencedVersionsMax) {
+    referenced_versions.insert(missing->begin(), missing->end());
+    if (referenced_versions.size() > kReferencedVersionsMax) {
       co_return Conflict("a schema may reference at most " +
                          std::to_string(kReferencedVersionsMax) + " others");
     }

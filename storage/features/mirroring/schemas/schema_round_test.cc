@@ -203,6 +203,21 @@ TEST_F(SchemaCopying, KeepsIdsContextsReferencesAndSoftDeletions) {
   EXPECT_EQ(local_.versions, source_.versions);
 }
 
+TEST_F(SchemaCopying, CountsAVersionOnceHoweverManyReferenceIt) {
+  constexpr int kLeaves = 100;
+  constexpr int kLevels = 25;
+  std::vector<SubjectVersion> references;
+  for (int id = 1; id <= kLeaves + kLevels; ++id) {
+    // The outermost schema sorts first, and each lists all that it needs, with the leaves first.
+    const SubjectVersion key{"s" + std::to_string(999 - id), 1};
+    source_.versions[key] = {.id = id};
+    if (id > kLeaves) source_.versions[key].references = references;
+    references.push_back(key);
+  }
+  EXPECT_EQ(Round(), kLeaves + kLevels);
+  EXPECT_EQ(local_.versions, source_.versions);
+}
+
 TEST_F(SchemaCopying, CompletesAfterAFailureAtAnyStep) {
   AddReferencesAndDeletedVersions();
   for (int* failing : {&source_.failing_request, &local_.failing_write}) {
