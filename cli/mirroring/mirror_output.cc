@@ -137,6 +137,7 @@ Json OptionSheet(const Common& common, const admin::MirrorSpec& spec) {
       {"excluded_groups", ListOf(spec.excluded_groups())},
       {"excluded_settings", ListOf(spec.excluded_settings())},
       {"copies_acls", !spec.exclude_acls()},
+      {"copies_roles", !spec.exclude_acls() && !spec.exclude_roles()},
       {"copies_quotas", !spec.exclude_quotas()},
       {"follows_deletions", spec.follow_deletions()},
       {"skips_expired", spec.skip_expired()},

@@ -118,6 +118,7 @@ function optionItems(spec: MirrorSpec): Record<string, ReactNode> {
     Groups: filtersOf(spec.groups, spec.excluded_groups),
     "Topic settings": filtersOf([], spec.excluded_settings),
     ACLs: spec.exclude_acls ? "Not copied" : "Copied",
+    Roles: spec.exclude_acls || spec.exclude_roles ? "Not copied" : "Copied",
     Quotas: spec.exclude_quotas ? "Not copied" : "Copied",
     "When the source deletes records": spec.follow_deletions ? "Delete them here too" : "Keep them",
     "When uncopied records expire": spec.skip_expired ? "Skip them" : "Stop",

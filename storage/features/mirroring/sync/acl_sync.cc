@@ -114,8 +114,8 @@ AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
   const UncopiedRoles uncopied = UncopiedRolesOf(source, scope_.image());
   for (const std::string& name : uncopied.denying_nobody) {
     source.refused.push_back("role " + security::Quoted(name) +
-                             " cannot be copied, so its DENY ACLs deny nobody here: upgrade the "
-                             "source, or create it here with weir role");
+                             " cannot be copied, so its DENY ACLs deny nobody here: create it "
+                             "here with weir role");
   }
   if (const auto* mirror = scope_.link().mirror(); mirror != nullptr && source.roles)
     DropOwnAclsOfRoles(*scope_.core(), *mirror, wanted.acls);

@@ -192,8 +192,7 @@ void Accountant::AddRoles(const SourceAcls& acls) const {
       if (!role) continue;
       account.Add(
           acl.permission == security::Permission::kDeny && !image.security.roles.Contains(*role),
-          "acl", TextOf(acl),
-          "the source does not tell the members of its role; set them with weir role");
+          "acl", TextOf(acl), "the members of its role are not copied; set them with weir role");
     }
     return;
   }

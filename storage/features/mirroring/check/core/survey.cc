@@ -358,7 +358,7 @@ class Assessment {
 
   void AssessRoles() {
     if (!survey_.acls) return;
-    const std::string step = "upgrade both clusters, or set the members here with weir role";
+    const std::string step = "set the members here with weir role";
     const UncopiedRoles uncopied = UncopiedRolesOf(*survey_.acls, image_);
     for (const std::string& name : uncopied.denying_nobody) {
       findings_.Add(

@@ -55,7 +55,7 @@ struct SourceAcls {
   std::vector<security::Acl> withheld = {};
   // Both clusters have these, whatever the filters make of them. Ascending.
   std::vector<security::Acl> shared = {};
-  // The roles that `copied` names. Nothing if the source does not tell its roles.
+  // The roles that `copied` names. Nothing if the mirror cannot or must not copy roles.
   std::optional<std::map<std::string, security::Role>> roles = {};
   // Fingerprints of what the source has copied from this cluster.
   std::set<uint64_t> echoes = {};
