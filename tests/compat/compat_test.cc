@@ -134,6 +134,22 @@ void ExpectIsReadOnly(PlainClient& client, const log::v1::LocateResponse::Topic&
   EXPECT_TRUE(trouble.contains("read-only")) << trouble;
 }
 
+std::string OutputOf(const std::string& command) {
+  const chaos::Ended ended = chaos::Run({"/bin/bash", "-c", command});
+  EXPECT_EQ(ended.code, 0) << command << "\n" << ended.output;
+  return ended.output;
+}
+
+void ExpectMirrorCopiesWhatItDid(const std::string& version) {
+  constexpr int kFirstVersionThatMirrorsRolesAndQuotas = 17;
+  const int number = std::stoi(version.substr(1));
+  const bool is_old =
+      number >= kFirstVersionWithMirrors && number < kFirstVersionThatMirrorsRolesAndQuotas;
+  const std::string manifest = OutputOf("weir export");
+  EXPECT_EQ(manifest.contains("no-roles: true"), is_old) << manifest;
+  EXPECT_EQ(manifest.contains("no-quotas: true"), is_old) << manifest;
+}
+
 class Stored : public testing::TestWithParam<std::string> {
  protected:
   static void SetUpTestSuite() { EnterOwnNetwork(); }
@@ -233,19 +249,13 @@ TEST_P(Stored, IsRaisedToTheOldestLevelAndKeepsWhatItDid) {
   std::string said;
   ASSERT_TRUE(cluster.Start(&said)) << said;
   SetWords(cluster);
-  const auto output = [](const std::string& command) {
-    const chaos::Ended ended = chaos::Run({"/bin/bash", "-c", command});
-    EXPECT_EQ(ended.code, 0) << command << "\n" << ended.output;
-    return ended.output;
-  };
   const int version = std::stoi(GetParam().substr(1));
-  EXPECT_EQ(output("weir feature list --format json | jq '.[0].level'"),
+  EXPECT_EQ(OutputOf("weir feature list --format json | jq '.[0].level'"),
             version < kFirstVersionThatTiersByDefault ? "16\n" : "17\n");
-  const std::string manifest = output("weir export");
+  const std::string manifest = OutputOf("weir export");
   const bool has_kept_one_backup = version >= 7 && version < 12;
   EXPECT_EQ(manifest.contains("weir.remote.backup.retention.ms"), has_kept_one_backup) << manifest;
-  const bool has_mirror_without_quotas = version >= kFirstVersionWithMirrors && version < 17;
-  EXPECT_EQ(manifest.contains("no-quotas: true"), has_mirror_without_quotas) << manifest;
+  ExpectMirrorCopiesWhatItDid(GetParam());
 }
 
 TEST_P(Stored, ByAKilledClusterOpensWhole) {
@@ -276,6 +286,8 @@ TEST_P(Stored, InABucketIsRestoredWithoutItsCluster) {
   ExpectHasSchemas(client, GetParam(), "killed-schemas.jsonl");
   if (std::stoi(GetParam().substr(1)) >= kFirstVersionWithMirrors) {
     ExpectIsReadOnly(client, client.Locate(kMirroredTopic));
+    SetWords(cluster);
+    ExpectMirrorCopiesWhatItDid(GetParam());
   }
 }
 

@@ -27,7 +27,7 @@ Decision Decide(const metadata::Image& tip, const ChangeMirror& command, Now now
 
 Answer<void> RestoreMirroring(Restoration& entry, metadata::v1::Record record);
 
-// A FeatureMigration: a mirror that could not copy quotas does not begin to.
+// A FeatureMigration: a mirror that could not copy roles and quotas does not begin to.
 bool MigrateMirrors(Draft& draft, int32_t level);
 
 }  // namespace weir::decide

@@ -47,6 +47,7 @@ class OldMirrors : public testing::Test {
       EXPECT_TRUE(spec.ParseFromString(mirror.spec));
       EXPECT_EQ(spec.topics_size(), 1);
       EXPECT_EQ(mirror.secrets, "key");
+      EXPECT_EQ(spec.exclude_roles(), spec.exclude_quotas());
       count += spec.exclude_quotas() ? 0 : 1;
     }
     return count;

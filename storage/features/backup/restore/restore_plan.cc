@@ -19,6 +19,7 @@
 #include "common/metadata/snapshot.h"
 #include "common/metadata/tiering.h"
 #include "common/metadata/topic_config.h"
+#include "common/mirroring/old_spec.h"
 #include "storage/features/backup/restore/restored_mirrors.h"
 #include "storage/features/tiering/core/root.h"
 #include "storage/partition/proto_ids.h"
@@ -295,7 +296,9 @@ std::vector<MetadataBatch> MetadataBatches(const Backup& backup, const Image& cl
     if (key.scope == ConfigScope::kTopic || !IsPortable(key.scope, key.key)) continue;
     batches.Add({metadata::ToRecord(key, &value)});
   }
-  for (const auto& [name, mirror] : image.mirrors) batches.Add({metadata::ToRecord(mirror)});
+  for (const auto& [name, mirror] : image.mirrors) {
+    batches.Add({metadata::ToRecord(mirror::WithCurrentSpec(image, mirror))});
+  }
   batches.EndBatch();
   for (const auto& [id, topic] : image.topics) {
     if (!metadata::IsInternalTopic(topic.name)) AddTopic(backup, id, topic, cluster, batches);

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an old mirror's definition means today, after an upgrade and after a restore. Pure.
+#pragma once
+
+#include "common/metadata/image.h"
+#include "common/metadata/mirror.h"
+
+namespace weir::mirror {
+
+// The mirror of `image`, so defined that it copies no more than it did at the image's level.
+metadata::Mirror WithCurrentSpec(const metadata::Image& image, metadata::Mirror mirror);
+
+}  // namespace weir::mirror
