@@ -234,6 +234,9 @@ void Sessions::Register(const std::shared_ptr<Session>& session, decide::Registe
     auto current = sessions_.find(session->node);
     if (current == sessions_.end() || current->second != session) return;
     if (!told.answer) {
+      // A node of an old version may never log this, because it asks each controller in turn.
+      LOG_IF_EVERY_N(WARNING, told.answer.error().code == ErrorCode::kUnsupportedVersion, 20)
+          << "node " << session->node << " is refused: " << told.answer.error().message;
       sessions_.erase(current);
       session->Finish(edge::ToStatus(told.answer.error()));
       return;
