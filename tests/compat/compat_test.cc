@@ -341,6 +341,15 @@ TEST_F(Addition, ADataObjectRecognizesTheRetryOfAnEvictedProducer) {
   ExpectOpensWhole(cluster, "v22", "evicted-producers.jsonl", false);
 }
 
+TEST_F(Addition, AMirrorStillLeavesOutRoles) {
+  OldCluster cluster(PathOf("v22", "mirror-without-roles.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Start(&said)) << said;
+  ExpectOpensWhole(cluster, "v22", "mirror-without-roles.jsonl", false);
+  SetWords(cluster);
+  EXPECT_TRUE(OutputOf("weir export").contains("no-roles: true"));
+}
+
 TEST_F(Addition, APlannedDeadLetterIsNotWrittenAgain) {
   OldCluster cluster(PathOf("v22", "dead-letter-plan.tar.xz"));
   std::string said;
