@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The steps of docs/operations/upgrade.md, and what is tried between them."""
 
+import re
 import time
 from functools import partial
 from pathlib import Path
@@ -65,7 +66,7 @@ class RollingUpgrade:
         self._check_features()
 
     def _expect_no_way_back(self) -> None:
-        """The previous release says that it is too old, and harms nothing by trying."""
+        """The previous release is refused with the step to take, and harms nothing by trying."""
         for name in (CONTROLLERS[0], NODES[0]):
             say(f"expect that {name} is refused with the previous release")
             self._processes.stop_process(name)
@@ -73,15 +74,18 @@ class RollingUpgrade:
             self._processes.start_process(name)
             refused = self._processes.running.pop(name)
             self._processes.install(self._releases["new"])
-            eventually(partial(self._expect_logged, name, "start a newer version"))
+            eventually(partial(self._expect_step_logged, name))
             refused.kill()
             refused.wait()
             self._processes.start_process(name)
             self._processes.await_health()
         self._check_features()
 
-    def _expect_logged(self, name: str, text: str) -> None:
-        assert text in self._processes.log(name), f"{name} has not logged: {text}"
+    def _expect_step_logged(self, name: str) -> None:
+        """A controller says it of itself, and the active one says it of a node."""
+        logs = "".join(self._processes.log(each) for each in CONTROLLERS)
+        kind = name.partition("-")[0]
+        assert re.search(f"this {kind} does not support: .*start a newer version", logs), name
 
     def _restart(self, name: str, release: str) -> None:
         say(f"restart {name} with the {release} release")
