@@ -210,8 +210,10 @@ class WithSecureCluster(Case):
             ),
             (
                 "é\n😀\n",
-                "t=saved-$$; weir topic create $t -p 1; cat saved | weir produce $t;"
-                r"weir verify $t saved; weir consume $t | cmp - <(printf 'é\n😀\n')",
+                (
+                    "t=saved-$$; weir topic create $t -p 1; cat saved | weir produce $t;"
+                    r"weir verify $t saved; weir consume $t | cmp - <(printf 'é\n😀\n')"
+                ),
                 "",
             ),
         ]
