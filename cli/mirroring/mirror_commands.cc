@@ -90,9 +90,28 @@ host::Task<void> WarnOfOwnSchemaIds(Cluster& cluster) {
                "source's schema, which misreads older records.\n";
 }
 
+// Returns an exit code if a node of the last release could get the request, and ignore --no-roles.
+host::Task<std::optional<int>> RefuseIgnoredNoRoles(Cluster& cluster) {
+  constexpr int32_t kLevelWithNoRoles = 17;
+  const auto listed = co_await Ask<admin::ListFeaturesResponse>(cluster, "Features/ListFeatures",
+                                                                admin::ListFeaturesRequest());
+  if (!listed) co_return Complain(listed.error());
+  for (const auto& feature : listed->features()) {
+    if (feature.name() == "features/metadata" && feature.level() >= kLevelWithNoRoles)
+      co_return std::nullopt;
+  }
+  co_return Complain(
+      "--no-roles needs level 17 of the feature metadata: when all processes run this version, run "
+      "weir cluster upgrade",
+      kFailed);
+}
+
 host::Task<int> CreateMirror(Cluster& cluster, Common common, MirrorOptions options) {
   const auto definition = NewDefinition(options.spec);
   if (!definition) co_return Complain(definition.error().message, kUsage);
+  if (definition->spec.exclude_roles()) {
+    if (const auto refused = co_await RefuseIgnoredNoRoles(cluster)) co_return *refused;
+  }
   auto request =
       WithDefinition(MirrorRequest<admin::CreateMirrorRequest>(options.name), *definition);
   request.set_validate_only(common.dry_run);
@@ -116,6 +135,9 @@ host::Task<int> UpdateMirror(Cluster& cluster, Common common, MirrorOptions opti
   const admin::MirrorSpec& spec = before->mirror().spec();
   const auto definition = ChangedDefinition(options.spec, spec);
   if (!definition) co_return Complain(definition.error().message, kUsage);
+  if (definition->spec.exclude_roles() && !spec.exclude_roles()) {
+    if (const auto refused = co_await RefuseIgnoredNoRoles(cluster)) co_return *refused;
+  }
   if (definition->spec.SerializeAsString() == spec.SerializeAsString() &&
       definition->secrets.ByteSizeLong() == 0) {
     std::cerr << "weir: warning: this changes nothing; see weir mirror update --help\n";

@@ -258,6 +258,18 @@ TEST_P(Stored, IsRaisedToTheOldestLevelAndKeepsWhatItDid) {
   ExpectMirrorCopiesWhatItDid(GetParam());
 }
 
+class LastRelease : public Stored {};
+
+TEST_F(LastRelease, GetsNoOptionThatItWouldIgnore) {
+  OldCluster cluster(PathOf("v21", "stopped.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Start(&said)) << said;
+  SetWords(cluster);
+  const std::string update = "weir mirror update origin --no-roles";
+  EXPECT_TRUE(OutputOf("! " + update + " 2>&1").contains("level 17"));
+  OutputOf("weir cluster upgrade --yes && " + update);
+}
+
 TEST_P(Stored, ByAKilledClusterOpensWhole) {
   OldCluster cluster(PathOf(GetParam(), "killed.tar.xz"));
   std::string said;

@@ -114,7 +114,7 @@ AclSync::Wanted AclSync::WantedOf(SourceAcls& source) const {
   const UncopiedRoles uncopied = UncopiedRolesOf(source, scope_.image());
   for (const std::string& name : uncopied.denying_nobody) {
     source.refused.push_back("role " + security::Quoted(name) +
-                             " cannot be copied, so its DENY ACLs deny nobody here: create it "
+                             " is not copied, so its DENY ACLs deny nobody here: create it "
                              "here with weir role");
   }
   if (const auto* mirror = scope_.link().mirror(); mirror != nullptr && source.roles)
