@@ -19,11 +19,13 @@ namespace weir::compat {
 namespace {
 
 // The step that CHANGELOG.md asks of a script, because a setting that destroys needs consent.
-std::string Upgraded(std::string step) {
+std::string Upgraded(const Step& recorded) {
+  std::string step = recorded.what;
+  const bool has_succeeded = recorded.answers.contains("ok") || recorded.answers.contains("exit 0");
   // The session raises the level to its own highest, which the migration has left behind.
   static const std::regex old_level(
       R"((feature upgrade metadata |features/metadata", "level": )(1[0-5]|\d)\b)");
-  if (std::smatch found; std::regex_search(step, found, old_level)) {
+  if (std::smatch found; has_succeeded && std::regex_search(step, found, old_level)) {
     step.replace(static_cast<size_t>(found.position(2)), static_cast<size_t>(found.length(2)),
                  "16");
   }
@@ -239,7 +241,7 @@ TEST_P(Stored, ByAStoppedClusterOpensWholeAndAnswersAsItDid) {
   SetWords(cluster);
   Session session(cluster.nodes());
   for (const Step& step : ParseSession(TextOf(GetParam(), "session.txt"))) {
-    const Lines answers = session.Do(Upgraded(step.what));
+    const Lines answers = session.Do(Upgraded(step));
     EXPECT_EQ(Missing(step.answers, answers), "") << step.what << "\n" << session.trouble();
   }
 }
