@@ -240,7 +240,14 @@ TEST_P(Stored, ByAStoppedClusterOpensWholeAndAnswersAsItDid) {
   ExpectHasSchemas(client, GetParam(), "stopped-schemas.jsonl");
   SetWords(cluster);
   Session session(cluster.nodes());
+  // The throttle cannot hold a rebalance of tiered partitions, so it may have ended by now. The
+  // earlier fixtures replay the same steps with one that still runs.
+  bool may_have_ended = std::stoi(GetParam().substr(1)) >= kFirstVersionThatTiersByDefault;
   for (const Step& step : ParseSession(TextOf(GetParam(), "session.txt"))) {
+    if (step.what.contains("weir operation wait")) may_have_ended = false;
+    if (may_have_ended &&
+        (step.what.contains("weir operation") || step.what.contains("Operations/")))
+      continue;
     const Lines answers = session.Do(Upgraded(step));
     EXPECT_EQ(Missing(step.answers, answers), "") << step.what << "\n" << session.trouble();
   }
