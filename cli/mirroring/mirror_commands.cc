@@ -24,6 +24,7 @@ struct MirrorOptions {
   std::string name;
   SpecArguments spec;
   std::string topic;
+  bool copies_roles_and_quotas = false;
 };
 
 template <class Response>
@@ -90,28 +91,9 @@ host::Task<void> WarnOfOwnSchemaIds(Cluster& cluster) {
                "source's schema, which misreads older records.\n";
 }
 
-// Returns an exit code if a node of the last release could get the request, and ignore --no-roles.
-host::Task<std::optional<int>> RefuseIgnoredNoRoles(Cluster& cluster) {
-  constexpr int32_t kLevelWithNoRoles = 17;
-  const auto listed = co_await Ask<admin::ListFeaturesResponse>(cluster, "Features/ListFeatures",
-                                                                admin::ListFeaturesRequest());
-  if (!listed) co_return Complain(listed.error());
-  for (const auto& feature : listed->features()) {
-    if (feature.name() == "features/metadata" && feature.level() >= kLevelWithNoRoles)
-      co_return std::nullopt;
-  }
-  co_return Complain(
-      "--no-roles needs level 17 of the feature metadata: when all processes run this version, run "
-      "weir cluster upgrade",
-      kFailed);
-}
-
 host::Task<int> CreateMirror(Cluster& cluster, Common common, MirrorOptions options) {
   const auto definition = NewDefinition(options.spec);
   if (!definition) co_return Complain(definition.error().message, kUsage);
-  if (definition->spec.exclude_roles()) {
-    if (const auto refused = co_await RefuseIgnoredNoRoles(cluster)) co_return *refused;
-  }
   auto request =
       WithDefinition(MirrorRequest<admin::CreateMirrorRequest>(options.name), *definition);
   request.set_validate_only(common.dry_run);
@@ -133,10 +115,17 @@ host::Task<int> UpdateMirror(Cluster& cluster, Common common, MirrorOptions opti
   const auto before = co_await Ask<admin::GetMirrorResponse>(cluster, "Mirrors/GetMirror", get);
   if (!before) co_return ComplainOfMirror(before.error());
   const admin::MirrorSpec& spec = before->mirror().spec();
-  const auto definition = ChangedDefinition(options.spec, spec);
+  auto definition = ChangedDefinition(options.spec, spec);
   if (!definition) co_return Complain(definition.error().message, kUsage);
-  if (definition->spec.exclude_roles() && !spec.exclude_roles()) {
-    if (const auto refused = co_await RefuseIgnoredNoRoles(cluster)) co_return *refused;
+  if (spec.predates_roles_and_quotas()) {
+    if (options.copies_roles_and_quotas) {
+      definition->spec.set_predates_roles_and_quotas(false);
+    } else if (options.spec.copies_quotas.value_or(false)) {
+      co_return Complain(
+          "this mirror was created before mirrors copied roles and quotas; to copy "
+          "both, give --roles-and-quotas",
+          kUsage);
+    }
   }
   if (definition->spec.SerializeAsString() == spec.SerializeAsString() &&
       definition->secrets.ByteSizeLong() == 0) {
@@ -247,6 +236,8 @@ void AddMirrorCommands(CLI::App& app, Invocation& invocation) {
   CLI::App* update = add_named("update", "Change a mirror's options or login", UpdateMirror);
   AddSpecOptions(update->footer(kUpdateFooter), options->spec);
   AddResetOption(update, options->spec);
+  update->add_flag("--roles-and-quotas", options->copies_roles_and_quotas,
+                   "Let a mirror that predates the copying of roles and quotas copy them");
   CLI::App* pause = add_named("pause", "Stop copying; the topics stay read-only", PauseMirror);
   CLI::App* resume = add_named("resume", "Continue a paused mirror", ResumeMirror);
   AddCutoverCommands(noun, invocation);

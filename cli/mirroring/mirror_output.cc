@@ -10,6 +10,7 @@
 #include "cli/mirroring/source/source_settings.h"
 #include "cli/words/moment.h"
 #include "cli/words/quantity.h"
+#include "common/mirroring/old_spec.h"
 
 namespace weir::cli {
 namespace {
@@ -137,8 +138,8 @@ Json OptionSheet(const Common& common, const admin::MirrorSpec& spec) {
       {"excluded_groups", ListOf(spec.excluded_groups())},
       {"excluded_settings", ListOf(spec.excluded_settings())},
       {"copies_acls", !spec.exclude_acls()},
-      {"copies_roles", !spec.exclude_acls() && !spec.exclude_roles()},
-      {"copies_quotas", !spec.exclude_quotas()},
+      {"copies_roles", !spec.exclude_acls() && !spec.predates_roles_and_quotas()},
+      {"copies_quotas", mirror::CopiesQuotas(spec)},
       {"follows_deletions", spec.follow_deletions()},
       {"skips_expired", spec.skip_expired()},
       {"skips_expired_topics", ListOf(spec.skip_expired_topics())},

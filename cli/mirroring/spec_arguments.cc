@@ -157,7 +157,6 @@ void ApplyChoices(const SpecArguments& arguments, MirrorSpec& spec) {
   replace(arguments.excluded_settings, spec.mutable_excluded_settings());
   replace(arguments.skip_expired_topics, spec.mutable_skip_expired_topics());
   spec.set_exclude_acls(!arguments.copies_acls.value_or(!spec.exclude_acls()));
-  spec.set_exclude_roles(!arguments.copies_roles.value_or(!spec.exclude_roles()));
   spec.set_exclude_quotas(!arguments.copies_quotas.value_or(!spec.exclude_quotas()));
   spec.set_follow_deletions(arguments.follows_deletions.value_or(spec.follow_deletions()));
   spec.set_skip_expired(arguments.skips_expired.value_or(spec.skip_expired()));
@@ -188,8 +187,6 @@ void AddSpecOptions(CLI::App* verb, SpecArguments& arguments) {
   add("--exclude-setting", arguments.excluded_settings,
       "Do not copy this topic setting, as KEY or TOPIC:KEY, so that it can be set here");
   AddSwitch(verb, "acls", arguments.copies_acls, "Do not copy ACLs and roles", /*is_default=*/true);
-  AddSwitch(verb, "roles", arguments.copies_roles, "Do not copy the members of roles",
-            /*is_default=*/true);
   AddSwitch(verb, "quotas", arguments.copies_quotas, "Do not copy quotas", /*is_default=*/true);
   AddSwitch(verb, "follow-deletions", arguments.follows_deletions,
             "Delete records here when the source deletes them");

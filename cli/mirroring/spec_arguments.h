@@ -28,7 +28,6 @@ struct SpecArguments {
   std::vector<std::string> excluded_settings;
   std::vector<std::string> skip_expired_topics;
   std::optional<bool> copies_acls;
-  std::optional<bool> copies_roles;
   std::optional<bool> copies_quotas;
   std::optional<bool> follows_deletions;
   std::optional<bool> skips_expired;

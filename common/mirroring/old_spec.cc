@@ -17,8 +17,7 @@ metadata::Mirror WithCurrentSpec(const metadata::Image& image, metadata::Mirror 
   admin::v1::MirrorSpec spec;
   // No node runs a mirror whose definition it cannot read.
   if (!spec.ParseFromString(mirror.spec)) return mirror;
-  spec.set_exclude_roles(true);
-  spec.set_exclude_quotas(true);
+  spec.set_predates_roles_and_quotas(true);
   mirror.spec = spec.SerializeAsString();
   return mirror;
 }

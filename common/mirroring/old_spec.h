@@ -4,10 +4,15 @@
 
 #include "common/metadata/image.h"
 #include "common/metadata/mirror.h"
+#include "proto/admin/mirrors.pb.h"
 
 namespace weir::mirror {
 
 // The mirror of `image`, so defined that it copies no more than it did at the image's level.
 metadata::Mirror WithCurrentSpec(const metadata::Image& image, metadata::Mirror mirror);
+
+inline bool CopiesQuotas(const admin::v1::MirrorSpec& spec) {
+  return !spec.exclude_quotas() && !spec.predates_roles_and_quotas();
+}
 
 }  // namespace weir::mirror

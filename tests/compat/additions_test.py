@@ -61,7 +61,7 @@ ADDITIONS = {
         Evidence("evicted-producers", BUCKET + "data/*", EVICTED_PRODUCERS),
         # A checkpoint's only tagged field: tag 3, the two sizes, and the version of the plan.
         Evidence("dead-letter-plan", PARTITION + "*.log", rb"\x01\x03\x22\x22\x01"),
-        # The end of a MirrorSpec: `exclude_quotas` and `exclude_roles`.
+        # The end of a MirrorSpec: `exclude_quotas` and `predates_roles_and_quotas`.
         Evidence("mirror-without-roles", METADATA, rb"\x70\x01\x78\x01"),
     ],
 }

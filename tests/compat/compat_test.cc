@@ -142,14 +142,20 @@ std::string OutputOf(const std::string& command) {
   return ended.output;
 }
 
+std::string CopiesRolesAndQuotas(const std::string& mirror) {
+  return OutputOf("weir mirror describe " + mirror +
+                  " --format json | jq -c '[.. | objects | select(has(\"copies_roles\")) |"
+                  " .copies_roles, .copies_quotas]'");
+}
+
 void ExpectMirrorCopiesWhatItDid(const std::string& version) {
   constexpr int kFirstVersionThatMirrorsRolesAndQuotas = 17;
   const int number = std::stoi(version.substr(1));
   const bool is_old =
       number >= kFirstVersionWithMirrors && number < kFirstVersionThatMirrorsRolesAndQuotas;
-  const std::string manifest = OutputOf("weir export");
-  EXPECT_EQ(manifest.contains("no-roles: true"), is_old) << manifest;
-  EXPECT_EQ(manifest.contains("no-quotas: true"), is_old) << manifest;
+  if (number >= kFirstVersionWithMirrors) {
+    EXPECT_EQ(CopiesRolesAndQuotas("origin"), is_old ? "[false,false]\n" : "[true,true]\n");
+  }
 }
 
 class Stored : public testing::TestWithParam<std::string> {
@@ -267,16 +273,18 @@ TEST_P(Stored, IsRaisedToTheOldestLevelAndKeepsWhatItDid) {
   ExpectMirrorCopiesWhatItDid(GetParam());
 }
 
-class LastRelease : public Stored {};
+class OldMirror : public Stored {};
 
-TEST_F(LastRelease, GetsNoOptionThatItWouldIgnore) {
-  OldCluster cluster(PathOf("v21", "stopped.tar.xz"));
+TEST_F(OldMirror, CopiesRolesAndQuotasOnlyWhenToldTo) {
+  OldCluster cluster(PathOf("v16", "stopped.tar.xz"));
   std::string said;
   ASSERT_TRUE(cluster.Start(&said)) << said;
   SetWords(cluster);
-  const std::string update = "weir mirror update origin --no-roles";
-  EXPECT_TRUE(OutputOf("! " + update + " 2>&1").contains("level 17"));
-  OutputOf("weir cluster upgrade --yes && " + update);
+  EXPECT_TRUE(OutputOf("! weir mirror update origin --quotas 2>&1").contains("--roles-and-quotas"));
+  OutputOf("weir mirror update origin --throttle 5MB");
+  EXPECT_EQ(CopiesRolesAndQuotas("origin"), "[false,false]\n");
+  OutputOf("weir mirror update origin --roles-and-quotas");
+  EXPECT_EQ(CopiesRolesAndQuotas("origin"), "[true,true]\n");
 }
 
 TEST_P(Stored, ByAKilledClusterOpensWhole) {
@@ -368,7 +376,7 @@ TEST_F(Addition, AMirrorStillLeavesOutRoles) {
   ASSERT_TRUE(cluster.Start(&said)) << said;
   ExpectOpensWhole(cluster, "v22", "mirror-without-roles.jsonl", false);
   SetWords(cluster);
-  EXPECT_TRUE(OutputOf("weir export").contains("no-roles: true"));
+  EXPECT_EQ(CopiesRolesAndQuotas("old"), "[false,false]\n");
 }
 
 TEST_F(Addition, APlannedDeadLetterIsNotWrittenAgain) {

@@ -155,25 +155,10 @@ def dead_letter_plan(stage: Stage) -> Cluster:
     return cluster
 
 
-def mirror_without_roles(stage: Stage) -> Cluster:
-    """A paused mirror has --no-roles and --no-quotas."""
-    cluster = Cluster(stage, 1)
-    cluster.create("orders", "1")
-    cluster.write("orders", 1)
-    with Stage() as other:
-        Cluster(other, 1)
-        source = other.weir("dev", "status")[1]["kafka"]
-        cluster.weir("mirror", "create", "old", "--source", source, "--no-roles", "--no-quotas")
-        cluster.weir("mirror", "pause", "old")
-    cluster.weir("dev", "stop")
-    return cluster
-
-
 SCENARIOS = {
     "corrupt-tail": corrupt_tail,
     "evicted-producers": evicted_producers,
     "dead-letter-plan": dead_letter_plan,
-    "mirror-without-roles": mirror_without_roles,
 }
 
 

@@ -74,7 +74,6 @@ inline constexpr Key kKeys[] = {
     {Kind::kMirror, "exclude-settings", Key::Form::kTexts, "excluded_settings"},
     {Kind::kMirror, "no-acls", Key::Form::kFlag, "exclude_acls"},
     {Kind::kMirror, "no-quotas", Key::Form::kFlag, "exclude_quotas"},
-    {Kind::kMirror, "no-roles", Key::Form::kFlag, "exclude_roles"},
     {Kind::kMirror, "follow-deletions", Key::Form::kFlag, "follow_deletions"},
     {Kind::kMirror, "skip-expired", Key::Form::kFlag, "skip_expired"},
     {Kind::kMirror, "skip-expired-topics", Key::Form::kTexts, "skip_expired_topics"},

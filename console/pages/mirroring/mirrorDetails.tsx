@@ -46,7 +46,7 @@ function syncRows({ spec, topic_count }: Mirror, sync: MirrorSync): SyncRow[] {
     row("Topics and their settings", sync.topics_age_ms, topic_count),
     row("Group offsets", sync.groups_age_ms, sync.group_count),
     row("ACLs", sync.acls_age_ms, sync.acl_count, !spec?.exclude_acls),
-    row("Quotas", sync.quotas_age_ms, sync.quota_count, !spec?.exclude_quotas),
+    row("Quotas", sync.quotas_age_ms, sync.quota_count, !spec || copiesQuotas(spec)),
     row("Schemas", sync.schemas_age_ms, sync.schema_count, hasRegistry),
   ];
 }
@@ -112,14 +112,18 @@ function filtersOf(included: string[], excluded: string[]): string {
   return `${included.join(", ") || "All"}${except}`;
 }
 
+function copiesQuotas(spec: MirrorSpec): boolean {
+  return !spec.exclude_quotas && !spec.predates_roles_and_quotas;
+}
+
 function optionItems(spec: MirrorSpec): Record<string, ReactNode> {
   return {
     Topics: filtersOf(spec.topics, spec.excluded_topics),
     Groups: filtersOf(spec.groups, spec.excluded_groups),
     "Topic settings": filtersOf([], spec.excluded_settings),
     ACLs: spec.exclude_acls ? "Not copied" : "Copied",
-    Roles: spec.exclude_acls || spec.exclude_roles ? "Not copied" : "Copied",
-    Quotas: spec.exclude_quotas ? "Not copied" : "Copied",
+    Roles: spec.exclude_acls || spec.predates_roles_and_quotas ? "Not copied" : "Copied",
+    Quotas: copiesQuotas(spec) ? "Copied" : "Not copied",
     "When the source deletes records": spec.follow_deletions ? "Delete them here too" : "Keep them",
     "When uncopied records expire": spec.skip_expired ? "Skip them" : "Stop",
     "Throttle for each node":

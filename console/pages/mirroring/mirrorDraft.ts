@@ -120,7 +120,6 @@ export function requestOf(typed: MirrorDraft): MirrorRequest {
       groups: groupsOf(draft.groups),
       excluded_groups: groupsOf(draft.excludedGroups),
       exclude_acls: !draft.copiesAcls,
-      exclude_roles: false,
       exclude_quotas: !draft.copiesQuotas,
       follow_deletions: draft.followsDeletions,
       skip_expired: draft.skipsExpired,

@@ -9,6 +9,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/image.h"
 #include "common/metadata/mirror.h"
+#include "common/mirroring/old_spec.h"
 #include "controller/decide/limits.h"
 #include "controller/decide/metadata_machine.h"
 #include "controller/features/mirroring/core/decisions.h"
@@ -42,13 +43,12 @@ class OldMirrors : public testing::Test {
 
   int CountThatCopyQuotas() const {
     int count = 0;
-    for (const auto& [name, mirror] : image_.mirrors) {
+    for (const auto& [name, stored] : image_.mirrors) {
       admin::v1::MirrorSpec spec;
-      EXPECT_TRUE(spec.ParseFromString(mirror.spec));
+      EXPECT_TRUE(spec.ParseFromString(stored.spec));
       EXPECT_EQ(spec.topics_size(), 1);
-      EXPECT_EQ(mirror.secrets, "key");
-      EXPECT_EQ(spec.exclude_roles(), spec.exclude_quotas());
-      count += spec.exclude_quotas() ? 0 : 1;
+      EXPECT_EQ(stored.secrets, "key");
+      count += mirror::CopiesQuotas(spec) ? 1 : 0;
     }
     return count;
   }

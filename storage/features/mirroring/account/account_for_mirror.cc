@@ -12,6 +12,7 @@
 
 #include "common/host/sleep.h"
 #include "common/metadata/internal_topics.h"
+#include "common/mirroring/old_spec.h"
 #include "common/mirroring/settings.h"
 #include "storage/features/mirroring/account/core/accountant.h"
 #include "storage/features/mirroring/account/missing_schemas.h"
@@ -61,7 +62,7 @@ class AccountReader {
       RefreshSecurity();
       accountant_.AddAcls(acls);
     }
-    if (!link_.spec.exclude_quotas()) {
+    if (CopiesQuotas(link_.spec)) {
       const Answer<SourceQuotas> quotas = co_await ReadSourceQuotas(link_);
       RefreshSecurity();
       accountant_.AddQuotas(quotas);

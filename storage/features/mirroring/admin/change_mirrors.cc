@@ -10,7 +10,6 @@
 #include "common/consent/plan.h"
 #include "common/host/outbound.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "storage/features/mirroring/admin/methods.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/core/problem.h"
@@ -135,12 +134,6 @@ AdminCall<Response> SetPaused(MirrorDirectory mirrors, Request request, bool is_
   co_return co_await Respond<Response>(mirrors, request, std::move(change));
 }
 
-// The last release would ignore the option, and give the source's members rights here.
-Answer<void> CheckMayExcludeRoles(const MirrorDirectory& mirrors) {
-  return metadata::RequireLevel(mirrors.image(), metadata::kSafeDefaultsLevel,
-                                "mirrors without roles");
-}
-
 }  // namespace
 
 AdminCall<v1::CreateMirrorResponse> CreateMirror(MirrorDirectory mirrors,
@@ -152,7 +145,6 @@ AdminCall<v1::CreateMirrorResponse> CreateMirror(MirrorDirectory mirrors,
   CO_RETURN_IF_ERROR(co_await mirrors.CatchUp());
   CO_RETURN_IF_ERROR(
       CheckHttpAuthorities(mirrors.core().host, definition->spec.source().http_ca_pem()));
-  if (definition->spec.exclude_roles()) CO_RETURN_IF_ERROR(CheckMayExcludeRoles(mirrors));
   const auto existing = mirrors.Find(request.name());
   if (existing && !mirrors.IsRepeated(request.request_id())) {
     co_return Refuse(ErrorCode::kDuplicateResource,
@@ -182,9 +174,6 @@ AdminCall<v1::UpdateMirrorResponse> UpdateMirror(MirrorDirectory mirrors,
   const auto valid =
       CheckHttpAuthorities(mirrors.core().host, updated->spec.source().http_ca_pem());
   if (!valid) co_return std::unexpected(valid.error());
-  if (updated->spec.exclude_roles() && !stored->spec.exclude_roles()) {
-    CO_RETURN_IF_ERROR(CheckMayExcludeRoles(mirrors));
-  }
   const bool has_same_logins =
       HasSameLogin(*stored, *updated) && HasSameRegistryLogin(*stored, *updated);
   if (!has_same_logins && !mirrors.IsRepeated(request.request_id())) {

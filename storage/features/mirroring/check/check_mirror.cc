@@ -13,6 +13,7 @@
 #include "common/host/sleep.h"
 #include "common/host/work.h"
 #include "common/metadata/internal_topics.h"
+#include "common/mirroring/old_spec.h"
 #include "common/security/authorizer.h"
 #include "proto/admin/admin.pb.h"
 #include "storage/features/mirroring/check/core/survey.h"
@@ -166,7 +167,7 @@ class SourceCheck {
     if (!link_.spec.exclude_acls()) survey_.acls = co_await ReadSourceAcls(link_, topics);
     if (survey_.acls) SurveySuperUsers(*survey_.acls);
     survey_.scram_users = co_await ReadScramUsers(client);
-    if (!link_.spec.exclude_quotas()) survey_.quotas = co_await ReadSourceQuotas(link_);
+    if (CopiesQuotas(link_.spec)) survey_.quotas = co_await ReadSourceQuotas(link_);
   }
 
   void SurveySuperUsers(const SourceAcls& source) {

@@ -42,7 +42,7 @@ host::Task<Answer<SourceAcls>> ReadSourceAcls(Link link, std::set<std::string> t
   Answer<SourceAcls> all =
       co_await ReadAllAcls(link.client, link.core->image().cluster_id.ToString());
   if (!all) co_return all;
-  if (link.spec.exclude_roles()) all->roles.reset();
+  if (link.spec.predates_roles_and_quotas()) all->roles.reset();
   // The audit topic does not count as a filter: without any, a wildcard stays one.
   *link.spec.mutable_excluded_topics() = std::move(link.stated_excluded_topics);
   const metadata::Image& image = link.core->image();

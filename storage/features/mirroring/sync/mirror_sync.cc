@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "common/mirroring/old_spec.h"
 #include "storage/features/mirroring/sync/calls.h"
 #include "storage/features/mirroring/sync/core/caught_up.h"
 #include "storage/features/mirroring/sync/quota_sync.h"
@@ -52,7 +53,7 @@ MirrorSync::MirrorSync(const storage::ShardCore& core, const metadata::Mirror& m
   } else {
     AddPart(SyncPart::kAcls, [this] { return parts_.acls.Follow(); });
   }
-  if (spec.exclude_quotas()) {
+  if (!CopiesQuotas(spec)) {
     status_.Forget(SyncPart::kQuotas);
   } else {
     AddPart(SyncPart::kQuotas, [this] { return FollowQuotas(&scope_, &status_.snapshot()); });

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/base/planted_bug.h"
+#include "common/mirroring/old_spec.h"
 #include "storage/features/mirroring/groups/local_groups.h"
 #include "storage/features/mirroring/source/topics.h"
 #include "storage/features/mirroring/sync/calls.h"
@@ -182,7 +183,7 @@ class PromotionAttempt {
   host::Task<void> CopySecurityAndSchemas() {
     const admin::v1::MirrorSpec& spec = scope_.link().spec;
     if (!spec.exclude_acls()) FailUnlessOmissions(co_await parts_.acls.Follow());
-    if (!ready_.empty() && !spec.exclude_quotas())
+    if (!ready_.empty() && CopiesQuotas(spec))
       FailUnlessOmissions(co_await FollowQuotas(&scope_, &status_.snapshot()));
     if (ready_.empty() || spec.source().schema_registry_url().empty()) co_return;
     const RoundResult schemas = co_await parts_.schemas.Follow();

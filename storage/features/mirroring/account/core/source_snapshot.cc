@@ -3,6 +3,7 @@
 
 #include <iterator>
 
+#include "common/mirroring/old_spec.h"
 #include "storage/features/mirroring/core/filters.h"
 
 namespace weir::mirror {
@@ -42,7 +43,7 @@ void SourceSnapshot::Compare(const Accountant& accountant,
     account.LeftOut("group", "", groups.error().message);
   }
   if (acls_ && !spec.exclude_acls()) accountant.AddAcls(*acls_);
-  if (quotas_ && !spec.exclude_quotas()) accountant.AddQuotas(*quotas_);
+  if (quotas_ && CopiesQuotas(spec)) accountant.AddQuotas(*quotas_);
 }
 
 void SourceSnapshot::CompareGroups(const Accountant& accountant, const LocalGroups& here) const {

@@ -228,6 +228,12 @@ Answer<Definition> ValidDefinition(Definition definition) {
   // A field of a later version may be a secret, or an option that would be ignored.
   spec.DiscardUnknownFields();
   secrets.DiscardUnknownFields();
+  if (spec.predates_roles_and_quotas()) {
+    return Refuse(ErrorCode::kInvalidRequest,
+                  "only an upgrade sets predates_roles_and_quotas; use exclude_acls or "
+                  "exclude_quotas instead");
+  }
+  spec.clear_predates_roles_and_quotas();
   MirrorSource& source = *spec.mutable_source();
   const Answer<void> valid =
       FirstError({NormalizeSource(source), NormalizePrivateKey(*secrets.mutable_private_key()),
@@ -255,7 +261,14 @@ Answer<Definition> UpdatedDefinition(const Definition& stored,
                 !after.schema_registry_user().empty(), MayKeepRegistryPassword(before, after)},
                *updated.secrets.mutable_schema_registry_password())});
   if (!inherited) return std::unexpected(inherited.error());
-  return ValidDefinition(std::move(updated));
+  // A manifest or a program from that time does not know the field, and so must not end it.
+  const bool still_predates =
+      stored.spec.predates_roles_and_quotas() &&
+      (!updated.spec.has_predates_roles_and_quotas() || updated.spec.predates_roles_and_quotas());
+  if (still_predates) updated.spec.clear_predates_roles_and_quotas();
+  Answer<Definition> valid = ValidDefinition(std::move(updated));
+  if (valid && still_predates) valid->spec.set_predates_roles_and_quotas(true);
+  return valid;
 }
 
 bool HasSameLogin(const Definition& a, const Definition& b) {

@@ -199,6 +199,22 @@ TEST_F(DefinitionUpdate, SendsNoStoredSecretToANewPlace) {
                 "give password again");
 }
 
+TEST_F(DefinitionUpdate, BeginsToCopyRolesAndQuotasOnlyWhenToldTo) {
+  admin::v1::MirrorSpec old = stored_.spec;
+  old.set_predates_roles_and_quotas(true);
+  ExpectRefusal(ValidDefinition({old, stored_.secrets}), "only an upgrade");
+  ExpectRefusal(UpdatedDefinition(stored_, old, {}), "only an upgrade");
+  const auto predates_after = [&](const std::optional<admin::v1::MirrorSpec>& spec) {
+    return UpdatedDefinition({old, stored_.secrets}, spec, {})->spec.predates_roles_and_quotas();
+  };
+  EXPECT_TRUE(predates_after({}));
+  EXPECT_TRUE(predates_after(old));
+  admin::v1::MirrorSpec spec = stored_.spec;
+  EXPECT_TRUE(predates_after(spec));
+  spec.set_predates_roles_and_quotas(false);
+  EXPECT_FALSE(predates_after(spec));
+}
+
 TEST_F(DefinitionUpdate, DropsSecretsThatAreNoLongerUsed) {
   const auto updated = Update("bootstrap_servers: 'c:9092'");
   ASSERT_TRUE(updated) << updated.error();
