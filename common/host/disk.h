@@ -44,6 +44,10 @@ class File {
 
   // Up to `length` bytes; fewer only at the end of the file.
   virtual void Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) = 0;
+  // The same from the device itself, where the page cache could hide corruption.
+  virtual void ReadUncached(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) {
+    Read(offset, length, std::move(done));
+  }
   // All of `data`, or an error after which any part of it may be in the file.
   virtual void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) = 0;
   virtual void WriteHinted(uint64_t offset, Pieces data, WriteHint /*hint*/,
