@@ -13,11 +13,12 @@ namespace {
 class FileLog final : public Log {
  public:
   FileLog(std::shared_ptr<Store> store, host::Disk& disk, TruncatedTail truncated_tail,
-          LeaderEpoch truncated_epoch)
+          LeaderEpoch truncated_epoch, bool has_crashed)
       : store_(std::move(store)),
         disk_(disk),
         truncated_tail_(truncated_tail),
-        truncated_epoch_(truncated_epoch) {}
+        truncated_epoch_(truncated_epoch),
+        has_crashed_(has_crashed) {}
   ~FileLog() override { store_->Abandon(); }
 
   Offset start() const override { return store_->ends().start; }
@@ -112,6 +113,13 @@ class FileLog final : public Log {
     store_->Mend(std::move(batches), std::move(done));
   }
   const std::vector<Damage>& damages() const override { return store_->damages(); }
+  bool is_end_unverified() const override {
+    return has_crashed_ || truncated_tail_ != TruncatedTail::kNothing;
+  }
+  void ConfirmEnd() override {
+    has_crashed_ = false;
+    ForgetTruncatedTail();
+  }
   TruncatedTail truncated_tail() const override { return truncated_tail_; }
   LeaderEpoch truncated_epoch() const override { return truncated_epoch_; }
   void ForgetTruncatedTail() override {
@@ -127,6 +135,7 @@ class FileLog final : public Log {
   host::Disk& disk_;
   TruncatedTail truncated_tail_;
   const LeaderEpoch truncated_epoch_;
+  bool has_crashed_;
 };
 
 host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folder,
@@ -154,8 +163,8 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
     store->Abandon();
     co_return std::unexpected(done.error().While("opening the log in " + store->folder()));
   }
-  std::unique_ptr<Log> log =
-      std::make_unique<FileLog>(std::move(store), host.disk, truncated, truncated_epoch);
+  std::unique_ptr<Log> log = std::make_unique<FileLog>(std::move(store), host.disk, truncated,
+                                                       truncated_epoch, in.has_crashed);
   co_return std::move(log);
 }
 

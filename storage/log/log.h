@@ -300,6 +300,11 @@ class Log {
   // What is known to be damaged. Truncate and deletion end it, and so does Mend.
   virtual const std::vector<Damage>& damages() const = 0;
 
+  // Its last batches may have vanished without a trace, in a crash or with a corrupt file. That
+  // outlasts a clean stop, until ConfirmEnd says that other replicas have no more.
+  virtual bool is_end_unverified() const = 0;
+  virtual void ConfirmEnd() = 0;
+
   // What was truncated when the log was opened. Later openings report a corrupt tail again, until
   // it is forgotten.
   virtual TruncatedTail truncated_tail() const = 0;
@@ -321,6 +326,8 @@ struct InDirectory {
   RecentRoom* recent = nullptr;
   // Without it, the memory for indexes has no limit.
   std::shared_ptr<IndexBudget> index_budget = nullptr;
+  // The last process that had the log open may not have closed it.
+  bool has_crashed = false;
 };
 
 // Opens the log in `folder` of the host's disk, made with its first record; after a crash what lies
