@@ -235,11 +235,11 @@ TEST(Tail, HoldsWhatWasAppended) {
   EXPECT_EQ(fold.TailOf(), (Tail{ExtentOf(1, 5, 7), ExtentOf(2, 7, 9)}));
 }
 
-TEST(Tail, BeginsAnewAboveAGap) {
+TEST(Tail, KeepsWhatPrecedesAGap) {
   Fold fold;
   fold.Append(5, 7);
   EXPECT_EQ(fold.Append(8, 9), "");
-  EXPECT_EQ(fold.TailOf(), Tail{ExtentOf(2, 8, 9)});
+  EXPECT_EQ(fold.TailOf(), (Tail{ExtentOf(1, 5, 7), ExtentOf(2, 8, 9)}));
 }
 
 TEST(Tail, GivesOffsetsAnewOnceAllIsForgotten) {

@@ -29,8 +29,14 @@ class FileStream final : public Stream {
                                Pieces batches) override {
     CHECK_LT(base, end);
     if (SizeOf(batches) > writer_->progress().append_bytes_max) return std::nullopt;
-    RecordHead head{partition_, RecordKind::kAppend, base, end, epoch};
+    const auto length = static_cast<uint32_t>(SizeOf(batches));
+    RecordHead head{partition_, RecordKind::kAppend, base, end, epoch, length};
     return writer_->Tell(head, std::move(batches));
+  }
+  void AppendIdentifier(Offset base, Offset end, LeaderEpoch epoch, uint32_t length) override {
+    CHECK_LT(base, end);
+    CHECK_GT(length, 0U);
+    writer_->Tell({partition_, RecordKind::kIdentifier, base, end, epoch, length}, {});
   }
   Ticket Forget() override {
     return writer_->Tell({.partition = partition_, .kind = RecordKind::kForget}, {});
@@ -59,6 +65,10 @@ class FileJournal final : public Journal {
   Tail TailOf(const PartitionId& partition) const override {
     return Knows(partition) ? writer_->TailOf(partition) : Tail();
   }
+  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override {
+    writer_->Read(extent, std::move(done));
+  }
+  bool has_lost_records() const override { return writer_->has_lost_records(); }
   std::vector<PartitionId> Unclaimed() const override { return writer_->Unclaimed(); }
   void Forget(const PartitionId& partition, Callback<void(Result<void>)> done) override {
     writer_->Forget(partition, std::move(done));

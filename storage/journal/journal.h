@@ -94,6 +94,10 @@ class Stream {
   // Nothing where they are too much for the journal: then the segments have to be synced.
   virtual std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
                                        Pieces batches) = 0;
+  // Records a batch of `length` bytes that bypassed the journal and is synced in its segment. The
+  // log ended at `base` before it, and at `end` after it. The record takes a ticket, but starts no
+  // write: it goes with the next frame. This and Append are called in the order of offsets.
+  virtual void AppendIdentifier(Offset base, Offset end, LeaderEpoch epoch, uint32_t length) = 0;
   // The segments hold all that was told, synced, or it no longer matters: when this is committed,
   // no start finds any of it, and offsets may be given anew.
   virtual Ticket Forget() = 0;
@@ -118,6 +122,10 @@ class Journal {
   virtual bool Knows(const PartitionId& partition) const = 0;
   // As Stream::tail, without attaching; empty for a partition that it does not know.
   virtual Tail TailOf(const PartitionId& partition) const = 0;
+  // Reads an extent from TailOf that has a copy. The bytes may be corrupt or short.
+  virtual void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) = 0;
+  // Whether corruption may have cost this opening records that it cannot name, of any partition.
+  virtual bool has_lost_records() const = 0;
   // After a start, until somebody says that the segments have it: where what it can put back of the
   // partition begins.
   std::optional<Offset> PutsBackFrom(const PartitionId& partition) const;

@@ -139,6 +139,7 @@ class ModelLog final : public StreamEvents {
     if (ticket) {
       ends_[last_ = *ticket] = entry.end;
     } else {
+      stream_->AppendIdentifier(entry.base, entry.end, LeaderEpoch(1), text.size());
       segments.synced = segments.written.size();
       after_all_ = entry.end;
       TellAfterAll();

@@ -15,6 +15,7 @@ bool IsSound(const RecordHead& head) {
   if (head.offset < Offset(0) || head.partition.index < PartitionIndex(0)) return false;
   switch (head.kind) {
     case RecordKind::kAppend:
+    case RecordKind::kIdentifier:
       return head.end > head.offset && head.length > 0;
     case RecordKind::kForget:
       return head.length == 0;
@@ -50,11 +51,11 @@ std::optional<RecordReader::Record> RecordReader::Next() {
   head.end = Offset(in.Fixed<int64_t>());
   head.epoch = LeaderEpoch(in.Fixed<int32_t>());
   head.length = in.Fixed<uint32_t>();
-  failed_ = in.failed() || !topic || !IsSound(head) || in.rest().size() < head.length;
+  failed_ = in.failed() || !topic || !IsSound(head) || in.rest().size() < head.body_bytes();
   if (failed_) return std::nullopt;
   head.partition.topic = *topic;
   size_t batches = position_ + RecordHead::kBytes;
-  position_ = batches + head.length;
+  position_ = batches + head.body_bytes();
   return Record{head, batches};
 }
 

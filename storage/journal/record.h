@@ -13,8 +13,9 @@
 namespace weir::journal {
 
 enum class RecordKind : uint8_t {
-  kAppend = 1,  // Batches that begin at `offset` and end at `end`.
-  kForget = 2,  // All that was told before is in the segments, synced, or no longer matters.
+  kAppend = 1,      // Batches that begin at `offset` and end at `end`.
+  kForget = 2,      // All that was told before is in the segments, synced, or no longer matters.
+  kIdentifier = 3,  // Like kAppend, but the batch is only in its segment.
 };
 
 struct RecordHead {
@@ -29,6 +30,9 @@ struct RecordHead {
   LeaderEpoch epoch;
   // Of the batches that follow.
   uint32_t length = 0;
+
+  // How many bytes of batches the journal stores for this record.
+  uint32_t body_bytes() const { return kind == RecordKind::kAppend ? length : 0; }
 
   std::string Encode() const;
   bool operator==(const RecordHead&) const = default;

@@ -12,13 +12,14 @@ std::string TailFold::Apply(const RecordHead& head, uint64_t position, Ticket ti
   }
   auto [at, added] = found_.try_emplace(head.partition);
   Found& found = at->second;
-  // What was never told here is in the segments, synced: and so is all that comes before it.
-  if (added || head.offset > found.tail.back().end) found = {.tail = {}, .first = ticket};
+  if (added) found.first = ticket;
   if (!found.tail.empty() && head.offset < found.tail.back().end) {
     return "batches are appended at offset " + std::to_string(head.offset.value()) +
            " to a log that ends at " + std::to_string(found.tail.back().end.value());
   }
-  found.tail.push_back({position, head.length, head.offset, head.end, head.epoch});
+  const bool has_copy = head.kind == RecordKind::kAppend;
+  found.tail.push_back(
+      {has_copy ? position : 0, head.length, head.offset, head.end, head.epoch, has_copy});
   found.last = ticket;
   return "";
 }

@@ -14,17 +14,19 @@
 
 namespace weir::journal {
 
-// Batches as they lie in the journal's file.
+// One batch that is known to have been durable. The log ended at `base` before it.
 struct Extent {
   uint64_t position = 0;
   uint32_t length = 0;
   Offset base;
   Offset end;
   LeaderEpoch epoch;
+  // Whether the journal has the batch at `position`, or only this identifier.
+  bool has_copy = true;
   bool operator==(const Extent&) const = default;
 };
 
-// What the segments may lack: one behind the other, without a gap.
+// What the segments may lack: in ascending order and without overlaps, but possibly with gaps.
 using Tail = std::vector<Extent>;
 
 class TailFold {

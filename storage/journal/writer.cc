@@ -27,6 +27,7 @@ Writer::Writer(host::Host host, std::string path, JournalOptions options, Opened
       options_(options),
       file_(std::move(opened.file)),
       id_(opened.id),
+      has_lost_records_(opened.has_lost_records),
       ring_(opened.blocks),
       newest_(opened.newest),
       committed_(opened.newest),
@@ -99,8 +100,8 @@ Ticket Writer::Tell(RecordHead head, Pieces batches) {
     if (std::exchange(seat.is_asked, false)) --asked_;
     is_short_ = false;
   }
-  head.length = static_cast<uint32_t>(SizeOf(batches));
-  Told told{head.partition, ticket, RecordHead::kBytes + head.length, {}};
+  if (head.kind != RecordKind::kIdentifier) due_ = ticket;
+  Told told{head.partition, ticket, RecordHead::kBytes + head.body_bytes(), {}};
   told.pieces.push_back(Bytes::FromString(head.Encode()));
   for (Bytes& piece : batches) told.pieces.push_back(std::move(piece));
   if (!failed_ && !abandoned_) told_.push_back(std::move(told));
@@ -132,6 +133,8 @@ void Writer::Forget(const PartitionId& partition, Callback<void(Result<void>)> d
     seat->second.tail = {};
     ticket = Tell({.partition = partition, .kind = RecordKind::kForget}, {});
   }
+  due_ = ticket;
+  Start();
   waiting_.push_back({ticket, std::move(done)});
   host_.strand.Post([self = shared_from_this()] { self->AnswerWaiting(); });
 }
@@ -139,6 +142,7 @@ void Writer::Forget(const PartitionId& partition, Callback<void(Result<void>)> d
 void Writer::Close(Callback<void(Result<void>)> done) {
   CHECK(!closed_) << "closed twice";
   closed_ = std::move(done);
+  due_ = newest_;
   if (!committing_) host::Spawn(CommitLoop(shared_from_this()));
 }
 
@@ -154,7 +158,7 @@ void Writer::Abandon() {
 }
 
 void Writer::Start() {
-  if (!committing_ && !is_short_ && !failed_ && !abandoned_ && !told_.empty()) {
+  if (!committing_ && !is_short_ && !failed_ && !abandoned_ && HasDueRecords()) {
     host::Spawn(CommitLoop(shared_from_this()));
   }
 }
@@ -195,7 +199,7 @@ host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
 
 std::optional<Writer::Written> Writer::NextFrame() {
   is_short_ = false;
-  if (!told_.empty()) {
+  if (HasDueRecords()) {
     if (auto room = FindRoom()) return Fill(*room);
     is_short_ = true;
     AskForSyncs();

@@ -33,6 +33,7 @@ struct Opened {
   uint64_t next_sequence = 1;
   Ticket newest;
   std::map<PartitionId, TailFold::Found> tails;
+  bool has_lost_records = false;
 };
 
 class Writer : public std::enable_shared_from_this<Writer> {
@@ -53,6 +54,7 @@ class Writer : public std::enable_shared_from_this<Writer> {
   void Abandon();
   Progress progress() const;
   const std::optional<Error>& failure() const { return failed_; }
+  bool has_lost_records() const { return has_lost_records_; }
   uint64_t frames() const { return frames_; }
   Usage usage() const {
     return {writes_, written_bytes_, ring_.frame_blocks() * kBlockBytes,
@@ -92,6 +94,7 @@ class Writer : public std::enable_shared_from_this<Writer> {
     Callback<void(Result<void>)> done;
   };
 
+  bool HasDueRecords() const { return !told_.empty() && told_.front().ticket <= due_; }
   void Start();
   // There may be room now.
   void Retry();
@@ -128,6 +131,7 @@ class Writer : public std::enable_shared_from_this<Writer> {
   const JournalOptions options_;
   log::FilePointer file_;
   const Uuid id_;
+  const bool has_lost_records_;
 
   Ring ring_;
   Unsynced unsynced_;
@@ -137,6 +141,8 @@ class Writer : public std::enable_shared_from_this<Writer> {
   std::deque<Told> told_;
   std::vector<Waiting> waiting_;
   Ticket newest_;
+  // The newest record that must be committed at once. Identifiers after it wait for a frame.
+  Ticket due_;
   // Invariant: freed_ <= committed_ <= newest_.
   Ticket committed_;
   // The last record of the frames that may be written over.

@@ -12,7 +12,7 @@ namespace weir::journal {
 namespace {
 
 Handover HandoverFor(const Journal& journal, sharding::ShardSlot shard) {
-  Handover handover{.progress = journal.progress()};
+  Handover handover{.progress = journal.progress(), .has_lost_records = journal.has_lost_records()};
   if (PLANTED_BUG("shards: the journal's tails are not handed over")) return handover;
   for (const PartitionId& partition : journal.Unclaimed()) {
     if (shard.Owns(partition)) handover.tails.emplace(partition, journal.TailOf(partition));

@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <cstdint>
 #include <optional>
 #include <utility>
 
@@ -49,9 +50,8 @@ void JournalSession::Attach(const PartitionId& partition) {
 
 void JournalSession::Detach(const PartitionId& partition) { attachments_.erase(partition); }
 
-void JournalSession::Read(const PartitionId& partition, const Extent& extent,
-                          Callback<void(Result<Bytes>)> done) {
-  StreamOf(partition).Read(extent, std::move(done));
+void JournalSession::Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
+  journal_.Read(extent, std::move(done));
 }
 
 void JournalSession::Append(const PartitionId& partition, Offset base, Offset end,
@@ -63,6 +63,13 @@ void JournalSession::Append(const PartitionId& partition, Offset base, Offset en
   if (PLANTED_BUG("shards: a record counts as committed when the journal receives it")) {
     Committed(partition, *ticket);
   }
+}
+
+void JournalSession::AppendIdentifier(const PartitionId& partition, Offset base, Offset end,
+                                      LeaderEpoch epoch, uint32_t length) {
+  Stream& stream = StreamOf(partition);
+  stream.AppendIdentifier(base, end, epoch, length);
+  AddTicket(stream.newest());
 }
 
 void JournalSession::ForgetAttached(const PartitionId& partition) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <memory>
 
@@ -34,9 +35,11 @@ class JournalSession {
   // These are the calls of Journal and Stream.
   void Attach(const PartitionId& partition);
   void Detach(const PartitionId& partition);
-  void Read(const PartitionId& partition, const Extent& extent, Callback<void(Result<Bytes>)> done);
+  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done);
   void Append(const PartitionId& partition, Offset base, Offset end, LeaderEpoch epoch,
               Pieces batches);
+  void AppendIdentifier(const PartitionId& partition, Offset base, Offset end, LeaderEpoch epoch,
+                        uint32_t length);
   void ForgetAttached(const PartitionId& partition);
   void ForgetDetached(const PartitionId& partition, Callback<void(Result<void>)> done);
   void Synced(const PartitionId& partition, Ticket mark);

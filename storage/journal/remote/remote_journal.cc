@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <cstdint>
 #include <utility>
 
 #include "common/host/homebound.h"
@@ -23,6 +24,11 @@ struct RemoteJournal::State final : SessionEvents {
 
   void Send(Calls::Message call) {
     if (calls) calls->Send(std::move(call));
+  }
+  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
+    Send([extent, done = host::Homebound(here, std::move(done))](JournalSession& session) mutable {
+      session.Read(extent, std::move(done));
+    });
   }
   Ticket NextTicket(const PartitionId& partition) {
     return entries.at(partition).newest = ++progress.newest;
@@ -56,6 +62,7 @@ struct RemoteJournal::State final : SessionEvents {
   std::unique_ptr<Calls> calls;
   std::map<PartitionId, Entry> entries;
   Progress progress;
+  bool has_lost_records = false;
   std::optional<Error> failure;
   Lifetime lifetime;
 };
@@ -74,9 +81,7 @@ class RemoteJournal::RemoteStream final : public Stream {
   const Tail& tail() const override { return entry().tail; }
 
   void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override {
-    state_->Send(
-        [id = partition_, extent, done = host::Homebound(state_->here, std::move(done))](
-            JournalSession& session) mutable { session.Read(id, extent, std::move(done)); });
+    state_->Read(extent, std::move(done));
   }
 
   std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
@@ -88,6 +93,13 @@ class RemoteJournal::RemoteStream final : public Stream {
       session.Append(id, base, end, epoch, std::move(batches));
     });
     return state_->NextTicket(partition_);
+  }
+
+  void AppendIdentifier(Offset base, Offset end, LeaderEpoch epoch, uint32_t length) override {
+    state_->Send([id = partition_, base, end, epoch, length](JournalSession& session) {
+      session.AppendIdentifier(id, base, end, epoch, length);
+    });
+    state_->NextTicket(partition_);
   }
 
   Ticket Forget() override {
@@ -131,6 +143,7 @@ std::weak_ptr<SessionEvents> RemoteJournal::events() const { return state_; }
 
 void RemoteJournal::Start(Handover handover) {
   state_->progress = handover.progress;
+  state_->has_lost_records = handover.has_lost_records;
   for (auto& [partition, tail] : handover.tails) state_->entries[partition].tail = std::move(tail);
   state_->calls =
       std::make_unique<State::Calls>(state_->here, state_->there, std::move(handover.session));
@@ -151,6 +164,12 @@ bool RemoteJournal::Knows(const PartitionId& partition) const {
 Tail RemoteJournal::TailOf(const PartitionId& partition) const {
   return Knows(partition) ? state_->entries.at(partition).tail : Tail();
 }
+
+void RemoteJournal::Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
+  state_->Read(extent, std::move(done));
+}
+
+bool RemoteJournal::has_lost_records() const { return state_->has_lost_records; }
 
 std::vector<PartitionId> RemoteJournal::Unclaimed() const {
   std::vector<PartitionId> unclaimed;

@@ -17,6 +17,7 @@ namespace weir::journal {
 // What the journal's shard passes to a shard that connects.
 struct Handover {
   Progress progress;
+  bool has_lost_records = false;
   std::map<PartitionId, Tail> tails;
   std::weak_ptr<JournalSession> session;
 };
@@ -37,6 +38,8 @@ class RemoteJournal final : public Journal {
   // Stays true until Forget completes, even if the journal has overwritten the records.
   bool Knows(const PartitionId& partition) const override;
   Tail TailOf(const PartitionId& partition) const override;
+  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override;
+  bool has_lost_records() const override;
   std::vector<PartitionId> Unclaimed() const override;
   void Forget(const PartitionId& partition, Callback<void(Result<void>)> done) override;
   void Close(Callback<void(Result<void>)> done) override;
