@@ -68,7 +68,7 @@ DEFINE_int64(journal_mib, 256,
              "acknowledged records until their segment files are synced.");
 DEFINE_bool(direct_io, true,
             "Large appends under heavy load, and large reads of old data, bypass the page cache, "
-            "which saves CPU. false: everything goes through the page cache.");
+            "which saves CPU. false: only the scrubber bypasses it.");
 DEFINE_uint32(background_io_ms, 2,
               "How long reads, reassignments and compaction may delay a sync that producers wait "
               "for, in milliseconds. More favours replays on a disk with a high latency. 0: no "

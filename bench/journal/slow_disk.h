@@ -64,6 +64,9 @@ class SlowDisk final : public host::Disk {
     void Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) override {
       file_->Read(offset, length, std::move(done));
     }
+    void ReadUncached(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) override {
+      file_->ReadUncached(offset, length, std::move(done));
+    }
     void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
       file_->Write(offset, std::move(data), std::move(done));
     }

@@ -305,6 +305,11 @@ class OpenFiles::Named : public host::File {
       file.Read(offset, length, std::move(told));
     });
   }
+  void ReadUncached(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) override {
+    Use<Bytes>(std::move(done), [offset, length](host::File& file, auto told) {
+      file.ReadUncached(offset, length, std::move(told));
+    });
+  }
   void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
     WriteHinted(offset, std::move(data), host::WriteHint::kNone, std::move(done));
   }

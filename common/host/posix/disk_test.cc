@@ -312,6 +312,7 @@ TEST_F(PosixDiskTest, ReadsAndWritesInSlicesWhileAProducerWaits) {
     ASSERT_TRUE(file->Write(0, {Bytes::FromString("abc")}));
     ASSERT_TRUE(file->WriteInBackground(3, {Bytes::FromString(bytes)}, is_direct, *gate));
     EXPECT_TRUE(file->Read(3, 2 << 20, *gate).value().view() == bytes);
+    EXPECT_TRUE(file->ReadUncached(3, 2 << 20, *gate).value().view() == bytes);
   }
 }
 

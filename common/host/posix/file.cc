@@ -88,7 +88,8 @@ Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length, DiskGate& gate) {
   if (length == 0) return Bytes();
   if (has_direct_io() && cache_policy_.OnRead(offset, length) &&
       !DirectFile::IsCached(fd_, offset, length)) {
-    if (auto read = DirectFile(fd_, O_RDONLY, *direct_io_).Read(offset, length, gate)) return *read;
+    DirectFile direct(fd_, O_RDONLY, direct_io_.get());
+    if (auto read = direct.Read(offset, length, gate)) return *read;
   }
   SetReadAhead(length < DiskScheduler::kSliceBytes || !gate.IsPacing());
   auto buffer = std::make_shared_for_overwrite<char[]>(length);
@@ -108,6 +109,21 @@ Result<Bytes> OpenedFile::Read(uint64_t offset, size_t length, DiskGate& gate) {
   if (failure != 0) return SystemFailure(failure, "read " + path_);
   std::string_view view(buffer.get(), filled);
   return Bytes(std::move(buffer), view);
+}
+
+Result<Bytes> OpenedFile::ReadUncached(uint64_t offset, size_t length, DiskGate& gate) {
+  {
+    const WatchedOperation watched("direct read", path_);
+    const Result<uint64_t> size = Size();
+    if (!size) return std::unexpected(size.error());
+    if (offset >= *size || length == 0) return Bytes();
+    length = static_cast<size_t>(std::min<uint64_t>(length, *size - offset));
+    DirectFile direct(fd_, O_RDONLY, direct_io_.get());
+    if (auto read = direct.Read(offset, length, gate)) return *read;
+    // The page cache could still have the bytes that the device has lost.
+    if (direct.read_error() != 0) return SystemFailure(direct.read_error(), "read " + path_);
+  }
+  return Read(offset, length, gate);
 }
 
 // The kernel's read-ahead would queue more on the device than the gate has allowed.
@@ -141,7 +157,8 @@ Result<void> OpenedFile::WriteDirect(uint64_t offset, const Pieces& data) {
   if (size < head + page || Size() != offset) return Write(offset, data);
   if (auto wrote = Write(offset, SliceOfPieces(data, 0, head)); !wrote) return wrote;
   const Pieces pages = SliceOfPieces(data, head, (size - head) / page * page);
-  const size_t written = head + DirectFile(fd_, O_WRONLY, *direct_io_).Write(offset + head, pages);
+  const size_t written =
+      head + DirectFile(fd_, O_WRONLY, direct_io_.get()).Write(offset + head, pages);
   return Write(offset + written, SliceOfPieces(data, written));
 }
 
@@ -275,6 +292,12 @@ PosixFile::~PosixFile() {
 void PosixFile::Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) {
   threads_->background.Submit([file = file_, gate = threads_->gate.get(), offset,
                                length] { return file->Read(offset, length, *gate); },
+                              std::move(done));
+}
+
+void PosixFile::ReadUncached(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) {
+  threads_->background.Submit([file = file_, gate = threads_->gate.get(), offset,
+                               length] { return file->ReadUncached(offset, length, *gate); },
                               std::move(done));
 }
 

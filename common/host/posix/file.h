@@ -16,7 +16,7 @@ namespace weir::host {
 // What the I/O threads work on: these block. Safe from several threads at once.
 class OpenedFile {
  public:
-  // Without `direct_io` everything goes through the page cache.
+  // Without `direct_io` everything but ReadUncached goes through the page cache.
   static Result<std::shared_ptr<OpenedFile>> Open(
       const std::string& path, OpenMode mode, std::shared_ptr<DirectIoSupport> direct_io = nullptr);
   ~OpenedFile();
@@ -24,6 +24,8 @@ class OpenedFile {
   OpenedFile& operator=(const OpenedFile&) = delete;
 
   Result<Bytes> Read(uint64_t offset, size_t length, DiskGate& gate);
+  // With O_DIRECT, or as Read where that is refused.
+  Result<Bytes> ReadUncached(uint64_t offset, size_t length, DiskGate& gate);
   Result<void> Write(uint64_t offset, const Pieces& data);
   // Asked once before each write, to choose between Write and WriteDirect. It does not block.
   bool PrefersDirectWrite(size_t length, WriteHint hint);
@@ -118,6 +120,7 @@ class PosixFile : public File {
   ~PosixFile() override;
 
   void Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) override;
+  void ReadUncached(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) override;
   void Write(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override;
   void WriteHinted(uint64_t offset, Pieces data, WriteHint hint,
                    Callback<void(Result<void>)> done) override;

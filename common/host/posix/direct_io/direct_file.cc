@@ -25,14 +25,16 @@ size_t PageBytes() {
   return kBytes;
 }
 
+// ENOENT: there is no /proc.
+bool MeansUnsupported(int error_number) {
+  return error_number == EINVAL || error_number == EOPNOTSUPP || error_number == ENOSYS ||
+         error_number == EPERM || error_number == EACCES || error_number == ENOENT;
+}
+
 }  // namespace
 
 void DirectIoSupport::OnFailure(int error_number) {
-  // ENOENT: there is no /proc.
-  const bool is_unsupported = error_number == EINVAL || error_number == EOPNOTSUPP ||
-                              error_number == ENOSYS || error_number == EPERM ||
-                              error_number == EACCES || error_number == ENOENT;
-  if (!is_unsupported || !is_available_.exchange(false)) return;
+  if (!MeansUnsupported(error_number) || !is_available_.exchange(false)) return;
   LOG(WARNING) << directory_ << ": direct I/O is not available ("
                << std::generic_category().message(error_number)
                << "); all reads and writes use the page cache, which takes more CPU";
@@ -68,14 +70,18 @@ bool DirectFile::IsCached(int fd, uint64_t offset, size_t length) {
 }
 
 // The file's own name may have been renamed, replaced or removed since it was opened.
-DirectFile::DirectFile(int fd, int access, DirectIoSupport& support)
+DirectFile::DirectFile(int fd, int access, DirectIoSupport* support)
     : support_(support),
       fd_(open(("/proc/self/fd/" + std::to_string(fd)).c_str(), access | O_DIRECT | O_CLOEXEC)) {
-  if (fd_ < 0) support_.OnFailure(errno);
+  if (fd_ < 0) OnFailure(errno);
 }
 
 DirectFile::~DirectFile() {
   if (fd_ >= 0) close(fd_);
+}
+
+void DirectFile::OnFailure(int error_number) {
+  if (support_ != nullptr) support_->OnFailure(error_number);
 }
 
 size_t DirectFile::Write(uint64_t offset, const Pieces& data) {
@@ -90,7 +96,7 @@ size_t DirectFile::Write(uint64_t offset, const Pieces& data) {
       staged += piece.view().copy(staging.get() + staged, piece.size());
     }
     const ssize_t count = pwrite(fd_, staging.get(), staged, static_cast<off_t>(offset + written));
-    if (count < 0) support_.OnFailure(errno);
+    if (count < 0) OnFailure(errno);
     if (count > 0) written += static_cast<size_t>(count);
     if (std::cmp_less(count, staged)) break;
   }
@@ -106,7 +112,8 @@ std::optional<Bytes> DirectFile::Read(uint64_t offset, size_t length, DiskGate& 
   gate.RunInBackground(size, [&](size_t from, size_t slice) {
     const ssize_t count =
         pread(fd_, buffer.get() + from, slice, static_cast<off_t>(offset - lead + from));
-    if (count < 0) support_.OnFailure(errno);
+    if (count < 0 && errno != EINTR && !MeansUnsupported(errno)) read_error_ = errno;
+    if (count < 0) OnFailure(errno);
     if (count > 0) filled += static_cast<size_t>(count);
     return std::cmp_equal(count, slice);
   });

@@ -2,8 +2,8 @@
 // A second descriptor of an open file, with O_DIRECT, for one operation. It is not kept, so a file
 // still counts as one descriptor. The calls block.
 //
-// Direct I/O is only an optimization. Whatever it fails to do, for any reason, the caller does
-// through the page cache, which also reports the error if there is one.
+// Where direct I/O is only an optimization, whatever it fails to do, for any reason, the caller
+// does through the page cache, which also reports the error if there is one.
 #pragma once
 
 #include <atomic>
@@ -58,8 +58,8 @@ class DirectFile {
   // Whether most of the range is in the page cache, or the kernel does not say.
   static bool IsCached(int fd, uint64_t offset, size_t length);
 
-  // `access` is O_RDONLY or O_WRONLY. `support` outlives it.
-  DirectFile(int fd, int access, DirectIoSupport& support);
+  // `access` is O_RDONLY or O_WRONLY. `support` outlives it, and may be null.
+  DirectFile(int fd, int access, DirectIoSupport* support);
   ~DirectFile();
   DirectFile(const DirectFile&) = delete;
   DirectFile& operator=(const DirectFile&) = delete;
@@ -68,9 +68,14 @@ class DirectFile {
   size_t Write(uint64_t offset, const Pieces& data);
   // Any range within the file. Nothing unless all of it was read.
   std::optional<Bytes> Read(uint64_t offset, size_t length, DiskGate& gate);
+  // The errno of a read that failed although direct I/O is supported, or 0.
+  int read_error() const { return read_error_; }
 
  private:
-  DirectIoSupport& support_;
+  void OnFailure(int error_number);
+
+  DirectIoSupport* const support_;
+  int read_error_ = 0;
   // Negative if it could not be opened.
   int fd_;
 };

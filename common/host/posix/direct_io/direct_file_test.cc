@@ -96,6 +96,60 @@ TEST_F(DirectFileTest, CachesOnlyWhatIsReadTwice) {
   EXPECT_TRUE(IsCached(0, kLarge));
 }
 
+TEST_F(DirectFileTest, AnUncachedReadOfAnyRangeLeavesThePageCacheEmpty) {
+  const bool bypasses = BypassesCacheHere();
+  support_ = nullptr;
+  const auto file = Open();
+  ASSERT_TRUE(file->WriteSynced(0, Extend(kLarge)));
+  const int fd = open(path_.c_str(), O_RDONLY);
+  posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+  close(fd);
+  for (const size_t offset : {size_t{0}, size_t{4095}, kLarge - 1, kLarge}) {
+    for (const size_t length : {size_t{0}, size_t{1}, size_t{4096}, kLarge, SIZE_MAX}) {
+      ASSERT_TRUE(file->ReadUncached(offset, length, gate_).value().view() ==
+                  expected_.substr(offset, length))
+          << offset << " " << length;
+    }
+  }
+  EXPECT_EQ(file->ReadUncached(kLarge + 1, 1, gate_).value().size(), 0U);
+  for (size_t offset = 0; offset < kLarge; offset += DirectFile::Alignment()) {
+    ASSERT_NE(IsCached(offset, 1), bypasses) << offset;
+  }
+}
+
+TEST_F(DirectFileTest, AnUncachedReadGoesToTheDeviceForCachedBytes) {
+  const bool bypasses = BypassesCacheHere();
+  const auto file = Open();
+  ASSERT_TRUE(file->Write(0, Extend(kLarge)));
+  ASSERT_TRUE(IsCached(0, kLarge));
+  rusage before{};
+  rusage after{};
+  getrusage(RUSAGE_THREAD, &before);
+  EXPECT_TRUE(file->ReadUncached(0, kLarge, gate_).value().view() == expected_);
+  getrusage(RUSAGE_THREAD, &after);
+  EXPECT_EQ(static_cast<size_t>(after.ru_inblock - before.ru_inblock) >= kLarge / 512, bypasses);
+}
+
+TEST_F(DirectFileTest, AnUncachedReadIsAnOrdinaryOneWhereDirectIoIsRefused) {
+  const auto file = Open();
+  ASSERT_TRUE(file->Write(0, Extend(kLarge)));
+  WhereRefused(SYS_openat, EINVAL, [&] {
+    EXPECT_TRUE(file->ReadUncached(0, kLarge, gate_).value().view() == expected_);
+  });
+}
+
+TEST_F(DirectFileTest, TellsAnErrorOfTheDeviceFromARefusal) {
+  if (!BypassesCacheHere()) GTEST_SKIP() << "this file system has no direct I/O";
+  ASSERT_TRUE(Open()->Write(0, Extend(kLarge)));
+  const int fd = open(path_.c_str(), O_RDONLY);
+  for (const int error_number : {EIO, EINVAL}) {
+    DirectFile direct(fd, O_RDONLY, nullptr);
+    WhereRefused(SYS_pread64, error_number, [&] { EXPECT_FALSE(direct.Read(0, 1, gate_)); });
+    EXPECT_EQ(direct.read_error(), error_number == EIO ? EIO : 0);
+  }
+  close(fd);
+}
+
 TEST_F(DirectFileTest, AppendsAfterATruncationAndOverwrites) {
   const auto file = Open();
   ASSERT_TRUE(Append(*file, kLarge));
