@@ -93,7 +93,8 @@ Error Store::Explained(Error error) const {
                    " is damaged, and what it lost may have been acknowledged: this controller must "
                    "not vote with it. Keep the folder if you want to know why. To replace this "
                    "member: on another controller 'weir quorum remove' it, empty its data folder, "
-                   "start it again, and 'weir quorum add' it";
+                   "start it again, and 'weir quorum add' it. If no majority of controllers is "
+                   "left, see 'weir quorum recover --help'";
   return error;
 }
 
