@@ -93,6 +93,7 @@ host::Task<Result<host::Endpoint>> Controller::Open() {
       co_await identity::OpenDataFolder(host_.disk, host_.random, "controller", config_.id.value());
   if (!folder) co_return std::unexpected(folder.error());
   folder_ = *folder;
+  LOG(INFO) << "the data folder is directory " << folder_.directory;
   raft::VoterId self{config_.id, folder_.directory};
   std::vector<metadata::v1::FeatureRange> features;
   for (const auto& range : config_.features) {

@@ -12,7 +12,10 @@
 #include "common/access/security_services.h"
 #include "common/host/homebound.h"
 #include "common/host/relay.h"
+#include "common/identity/checksummed_file.h"
 #include "common/metadata/cluster_config.h"
+#include "storage/broker/directories/high_watermarks.h"
+#include "storage/compaction/core/clean_ends.h"
 #include "storage/console/listener.h"
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
@@ -47,8 +50,12 @@ metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint&
 
 // What a clean stop left behind; 0 if there was none.
 host::Task<Result<CleanStop>> ReadCleanStop(host::Disk& disk) {
-  auto word = co_await identity::ReadFile(disk, kCleanStopFile);
+  auto word = co_await identity::ReadChecksummedFile(&disk, kCleanStopFile);
   if (!word && word.error().kind == Error::Kind::kNotFound) co_return CleanStop();
+  if (!word && word.error().kind == Error::Kind::kCorrupt) {
+    LOG(ERROR) << word.error() << ", so the last stop counts as a crash";
+    co_return CleanStop();
+  }
   if (!word) co_return std::unexpected(word.error());
   CleanStop stop{NodeEpoch(std::strtoll(word->c_str(), nullptr, 10))};
   std::istringstream lines(*word);
@@ -56,6 +63,16 @@ host::Task<Result<CleanStop>> ReadCleanStop(host::Disk& disk) {
     if (const auto unused = Incarnation::Parse(line)) stop.unused_incarnations.push_back(*unused);
   }
   co_return stop;
+}
+
+// These files are rewritten only when they change, which may be long after an upgrade.
+host::Task<void> AddMissingChecksums(host::Disk* disk) {
+  const std::vector<std::string> names = {kCleanStopFile, broker::kHighWatermarksFile,
+                                          std::string(compaction::kCleanEndsName)};
+  for (const std::string& name : names) {
+    const auto added = co_await identity::AddMissingChecksum(disk, name);
+    if (!added) LOG(WARNING) << "cannot add a checksum to " << name << ": " << added.error();
+  }
 }
 
 host::Task<Result<CleanStop>> TakeWords(identity::FolderMarks& marks,
@@ -174,6 +191,7 @@ host::Task<Result<void>> StorageNode::OpenFolders() {
   for (const identity::OpenFolder& folder : disks_.folders().open) {
     LOG(INFO) << "data folder " << folder.path << " is directory " << folder.identity.directory
               << (folder.is_new ? ", a new one" : "");
+    if (!folder.is_new) co_await AddMissingChecksums(folder.disk);
     if (host::DiskSensor* sensor = folder.disk->sensor()) {
       disk_monitors_[folder.identity.directory] =
           std::make_unique<failover::DiskMonitor>(host_.clock, *sensor);
@@ -664,7 +682,7 @@ host::Task<void> StorageNode::WriteCleanStop(NodeEpoch epoch) {
   std::vector<host::Task<Result<void>>> writes;
   for (const identity::OpenFolder& folder : disks_.folders().open) {
     if (!disks_.Works(folder)) continue;
-    writes.push_back(identity::ReplaceFile(*folder.disk, kCleanStopFile, text));
+    writes.push_back(identity::ReplaceChecksummedFile(folder.disk, kCleanStopFile, text));
   }
   for (const Result<void>& written : co_await host::All(std::move(writes))) {
     if (!written) LOG(ERROR) << "cannot write down the clean stop: " << written.error();

@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/identity/data_folder.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <map>
 #include <sstream>
+
+#include "common/base/return_if_error.h"
+#include "common/identity/checksummed_file.h"
 
 namespace weir::identity {
 namespace {
@@ -13,7 +19,10 @@ using host::Await;
 using host::File;
 using host::OpenMode;
 
-constexpr char kFile[] = "identity";
+// In the order in which they are written and read.
+constexpr std::array kIdentityFiles = {"identity", "identity.copy"};
+// What a storage node and a controller store only after they have an identity.
+constexpr std::array kOwnedFolders = {"partitions", "quorum"};
 constexpr int kFormat = 1;
 
 std::string Encode(const DataFolder& folder) {
@@ -44,7 +53,8 @@ std::optional<std::vector<DirectoryId>> SiblingsIn(const std::string& text) {
   return siblings;
 }
 
-Result<DataFolder> Decode(const std::string& text) {
+std::optional<DataFolder> Decode(const std::string& text) {
+  if (!text.starts_with("format=")) return std::nullopt;
   std::map<std::string, std::string> fields;
   std::istringstream in(text);
   for (std::string line; std::getline(in, line);) {
@@ -60,11 +70,17 @@ Result<DataFolder> Decode(const std::string& text) {
   auto siblings = SiblingsIn(fields["siblings"]);
   if (fields["format"] != std::to_string(kFormat) || !directory || !cluster ||
       fields["role"].empty() || !has_id || !siblings) {
-    return Fail(Error::Kind::kCorrupt,
-                "the file 'identity' of the data folder cannot be understood; restore it, or start "
-                "this process with an empty folder");
+    return std::nullopt;
   }
   return DataFolder{fields["role"], id, *directory, *cluster, std::move(*siblings)};
+}
+
+std::unexpected<Error> IdentityLost() {
+  return Fail(Error::Kind::kCorrupt,
+              "the files 'identity' and 'identity.copy' of the data directory are both corrupt or "
+              "missing. To keep its data, write four lines into 'identity': format=1, role=storage "
+              "or role=controller, id=<the process's --id> and directory=<the id that it logged "
+              "after 'is directory' at its last start>. To give the data up, empty the directory");
 }
 
 std::string FolderOf(const std::string& path) {
@@ -113,16 +129,40 @@ host::Task<Result<void>> RemoveFile(host::Disk& disk, std::string path) {
 }
 
 host::Task<Result<std::optional<DataFolder>>> ReadIdentity(host::Disk& disk) {
-  auto text = co_await ReadFile(disk, kFile);
-  if (!text && text.error().kind == Error::Kind::kNotFound) co_return std::nullopt;
-  if (!text) co_return std::unexpected(text.error().While("reading whose the data folder is"));
-  auto folder = Decode(*text);
-  if (!folder) co_return std::unexpected(folder.error());
-  co_return std::move(*folder);
+  bool has_file = false;
+  for (const char* name : kIdentityFiles) {
+    auto text = co_await ReadChecksummedFile(&disk, name);
+    if (!text && text.error().kind == Error::Kind::kNotFound) continue;
+    if (!text && text.error().kind != Error::Kind::kCorrupt) {
+      co_return std::unexpected(text.error().While("reading whose the data folder is"));
+    }
+    if (auto folder = Decode(text.value_or(""))) co_return folder;
+    has_file = true;
+  }
+  if (has_file) co_return IdentityLost();
+  auto names = co_await Await<Result<std::vector<std::string>>>(
+      [&](auto done) { disk.List("", std::move(done)); });
+  if (!names) co_return std::unexpected(names.error());
+  if (std::ranges::find_first_of(*names, kOwnedFolders) != names->end()) co_return IdentityLost();
+  co_return std::nullopt;
 }
 
 host::Task<Result<void>> WriteIdentity(host::Disk& disk, DataFolder folder) {
-  co_return co_await ReplaceFile(disk, kFile, Encode(folder));
+  for (const char* name : kIdentityFiles) {
+    CO_RETURN_IF_ERROR(co_await ReplaceChecksummedFile(&disk, name, Encode(folder)));
+  }
+  co_return Result<void>();
+}
+
+host::Task<void> RepairIdentity(host::Disk& disk, DataFolder folder) {
+  const std::string text = Encode(folder);
+  for (const char* name : kIdentityFiles) {
+    if (co_await ReadFile(disk, name) == WithChecksum(name, text)) continue;
+    LOG(WARNING) << "rewriting the file '" << name << "' of directory " << folder.directory
+                 << ", which is corrupt, missing or from an earlier version";
+    const auto written = co_await ReplaceChecksummedFile(&disk, name, text);
+    if (!written) LOG(WARNING) << written.error();
+  }
 }
 
 Result<void> CheckOwner(const DataFolder& folder, const std::string& role, int32_t id) {
@@ -140,6 +180,7 @@ host::Task<Result<DataFolder>> OpenDataFolder(host::Disk& disk, host::Random& ra
   if (*known) {
     if (auto owned = CheckOwner(**known, role, id); !owned)
       co_return std::unexpected(owned.error());
+    co_await RepairIdentity(disk, **known);
     co_return std::move(**known);
   }
   DataFolder folder{.role = role, .id = id, .directory = DirectoryId(random.NextUuid())};

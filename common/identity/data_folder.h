@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whose a data folder is: written once when the folder is first used, checked ever after. A process
 // that is started on another's folder stops with words that say so; a wiped folder is a new one.
+// The identity is stored twice, because no replica or vote in the folder counts without it.
 #pragma once
 
 #include <optional>
@@ -27,13 +28,15 @@ struct DataFolder {
 };
 
 // Reads the identity out of the root of `disk`, or gives an empty folder one.
-// kInvalid: it belongs to another role or id. kCorrupt: the file cannot be understood.
+// kInvalid: it belongs to another role or id. kCorrupt: the folder has lost its identity.
 host::Task<Result<DataFolder>> OpenDataFolder(host::Disk& disk, host::Random& random,
                                               std::string role, int32_t id);
 
 // The parts of it. Nothing where the folder has no identity yet; kCorrupt as above.
 host::Task<Result<std::optional<DataFolder>>> ReadIdentity(host::Disk& disk);
 host::Task<Result<void>> WriteIdentity(host::Disk& disk, DataFolder folder);
+// Rewrites each of the two files that differs from `folder`. A failure is only logged.
+host::Task<void> RepairIdentity(host::Disk& disk, DataFolder folder);
 // kInvalid, in words for a person, if the folder is another's.
 Result<void> CheckOwner(const DataFolder& folder, const std::string& role, int32_t id);
 

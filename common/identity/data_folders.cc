@@ -15,8 +15,6 @@ using host::Await;
 
 // Put there by a person, and removed once it was heard.
 constexpr char kReplacedFile[] = "replaced";
-// Without an identity beside them, records are nobody's.
-constexpr char kRecordsFolder[] = "partitions";
 
 using Looked = std::pair<std::string, Result<FoundFolder>>;
 
@@ -28,12 +26,6 @@ host::Task<Result<FoundFolder>> Look(std::string path, host::Disk* disk) {
   auto names = co_await Await<Result<std::vector<std::string>>>(
       [disk](auto done) { disk->List("", std::move(done)); });
   if (!names) co_return std::unexpected(names.error());
-  if (std::ranges::count(*names, kRecordsFolder) > 0) {
-    co_return Fail(
-        Error::Kind::kCorrupt,
-        "it holds records, and no file 'identity' says whose: restore that file, or give "
-        "an empty folder");
-  }
   found.is_replacement = std::ranges::count(*names, kReplacedFile) > 0;
   co_return found;
 }
@@ -200,6 +192,9 @@ host::Task<Result<DataFolders>> OpenDataFolders(std::vector<DataPlace> places, h
     return std::ranges::count(changed, folder.identity.directory) > 0;
   });
   if (judged->open.empty()) co_return std::unexpected(judged->unusable.front().second);
+  for (const OpenFolder& folder : judged->open) {
+    co_await RepairIdentity(*folder.disk, folder.identity);
+  }
   co_return judged;
 }
 

@@ -50,6 +50,20 @@ class DataFoldersTest : public testing::Test {
                               [&](Result<void> joined) { done = joined.has_value(); });
     ASSERT_TRUE(world_.RunUntil([&] { return done; }));
   }
+  void Remove(size_t disk, const std::string& file) {
+    bool done = false;
+    host::Spawn<Result<void>>(RemoveFile(process_.host_disk(disk), file),
+                              [&](Result<void> removed) { done = removed.has_value(); });
+    ASSERT_TRUE(world_.RunUntil([&] { return done; }));
+  }
+  Result<DataFolder> OpenAsController() {
+    std::optional<Result<DataFolder>> opened;
+    host::Spawn<Result<DataFolder>>(
+        OpenDataFolder(process_.host_disk(0), process_.host().random, "controller", 3),
+        [&](Result<DataFolder> folder) { opened.emplace(std::move(folder)); });
+    EXPECT_TRUE(world_.RunUntil([&] { return opened.has_value(); }));
+    return std::move(*opened);
+  }
   static std::string PathOf(size_t disk) { return "/disk-" + std::to_string(disk); }
   static Result<host::Disk*> Broken() { return Fail(Error::Kind::kIo, "input/output error"); }
   static std::vector<DirectoryId> IdsOf(const DataFolders& folders) {
@@ -105,6 +119,7 @@ TEST_F(DataFoldersTest, OneWhoseIdentityCannotBeReadIsLeftOut) {
   process_.disk(1).FailNext(sim::DiskOperation::kRead);
   EXPECT_EQ(MustOpen({0, 1}).missing, std::vector{first[1]});
   Put(1, "identity", "format=1\nrole=sto");
+  Put(1, "identity.copy", "");
   EXPECT_EQ(MustOpen({0, 1}).missing, std::vector{first[1]});
 }
 
@@ -132,7 +147,7 @@ TEST_F(DataFoldersTest, AnEmptyOneIsTakenWhenSomebodySaysThatItReplaces) {
   EXPECT_TRUE(with.open[1].is_new);
   EXPECT_NE(with.open[1].identity.directory, first[1]);
   // The word is used up.
-  EXPECT_EQ(process_.disk(1).Files(), std::vector<std::string>{"identity"});
+  EXPECT_EQ(process_.disk(1).Files(), (std::vector<std::string>{"identity", "identity.copy"}));
   EXPECT_EQ(IdsOf(MustOpen({0, 1})), IdsOf(with));
 }
 
@@ -212,7 +227,55 @@ TEST_F(DataFoldersTest, WithRecordsAndNoIdentityIsNobodys) {
   Put(1, "partitions", "");
   auto without = MustOpen({0, 1});
   ASSERT_EQ(without.unusable.size(), 1u);
-  EXPECT_NE(without.unusable[0].second.message.find("holds records"), std::string::npos);
+  EXPECT_NE(without.unusable[0].second.message.find("both corrupt or missing"), std::string::npos);
+}
+
+TEST_F(DataFoldersTest, RestoreEitherIdentityFileFromTheOther) {
+  const DataFolder first = MustOpen({0, 1}).open.at(0).identity;
+  for (const char* name : {"identity", "identity.copy"}) {
+    const std::string intact = process_.disk(0).Contents(name);
+    const auto expect_restored = [&] {
+      ASSERT_EQ(MustOpen({0, 1}).open.at(0).identity, first);
+      ASSERT_EQ(process_.disk(0).Contents(name), intact);
+    };
+    for (size_t at = 0; at < intact.size(); ++at) {
+      std::string flipped = intact;
+      flipped[at] ^= 1;
+      for (const std::string& corrupt : {flipped, intact.substr(0, at), std::string(at, '\0')}) {
+        Put(0, name, corrupt);
+        ASSERT_NO_FATAL_FAILURE(expect_restored()) << corrupt;
+      }
+    }
+    Remove(0, name);
+    expect_restored();
+  }
+}
+
+// An earlier version writes such a file, and so does an operator who follows the error message.
+TEST_F(DataFoldersTest, AcceptAnIdentityWithoutAChecksumAlsoOnAFullDisk) {
+  const DirectoryId id(Uuid::FromRandom(1, 2));
+  Put(0, "partitions", "");
+  Put(0, "identity", "format=1\nrole=storage\nid=3\ndirectory=" + id.ToString() + "\n");
+  process_.disk(0).FailNext(sim::DiskOperation::kWrite, Error::Kind::kFull);
+  EXPECT_EQ(IdsOf(MustOpen({0})), std::vector{id});
+  EXPECT_EQ(IdsOf(MustOpen({0})), std::vector{id});
+  EXPECT_TRUE(process_.disk(0).Contents("identity").starts_with("crc32c="));
+  EXPECT_TRUE(process_.disk(0).Contents("identity.copy").starts_with("crc32c="));
+}
+
+TEST_F(DataFoldersTest, OfAControllerWithALogNeverGetAnotherIdentity) {
+  const DataFolder first = OpenAsController().value();
+  Put(0, "quorum", "");
+  for (const char* name : {"identity", "identity.copy"}) {
+    Remove(0, name);
+    EXPECT_EQ(OpenAsController().value(), first);
+  }
+  Remove(0, "identity");
+  Remove(0, "identity.copy");
+  const auto lost = OpenAsController();
+  ASSERT_FALSE(lost);
+  EXPECT_EQ(lost.error().kind, Error::Kind::kCorrupt);
+  EXPECT_EQ(process_.disk(0).Files(), std::vector<std::string>{"quorum"});
 }
 
 TEST_F(DataFoldersTest, OfWhichNoneCanBeUsedAreAnError) {

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/identity/folder_marks.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <charconv>
 #include <limits>
 #include <optional>
 #include <utility>
 
-#include "common/identity/data_folder.h"
+#include "common/identity/checksummed_file.h"
 
 namespace weir::identity {
 namespace {
@@ -47,9 +49,7 @@ Result<Marks> MarksIn(std::string_view text) {
     const size_t end = text.find('\n');
     auto mark = end == std::string_view::npos ? std::nullopt : MarkOn(text.substr(0, end));
     if (!mark || !marks.insert(*mark).second) {
-      return Fail(Error::Kind::kCorrupt,
-                  "the file 'marks' of the data folder cannot be understood; if the folder is no "
-                  "older copy of what it was, remove that file, and start again");
+      return Fail(Error::Kind::kCorrupt, "the file 'marks' cannot be understood");
     }
     text.remove_prefix(end + 1);
   }
@@ -57,11 +57,15 @@ Result<Marks> MarksIn(std::string_view text) {
 }
 
 host::Task<Result<void>> FolderMarks::Read(Folder folder) {
-  auto text = co_await ReadFile(*folder.disk, kFile);
-  if (!text && text.error().kind == Error::Kind::kNotFound) co_return Result<void>();
-  if (!text) co_return std::unexpected(text.error().While("reading the marks of a data folder"));
-  auto marks = MarksIn(*text);
-  if (!marks) co_return std::unexpected(marks.error());
+  const auto text = co_await ReadChecksummedFile(folder.disk, kFile);
+  auto marks = text ? MarksIn(*text) : std::unexpected(text.error());
+  if (!marks && marks.error().kind == Error::Kind::kNotFound) co_return Result<void>();
+  if (!marks && marks.error().kind == Error::Kind::kCorrupt) {
+    LOG(ERROR) << "directory " << folder.id << ": " << marks.error()
+               << ", so this start cannot tell whether the directory was restored from a backup";
+    co_return Result<void>();
+  }
+  if (!marks) co_return std::unexpected(marks.error().While("reading the marks of a data folder"));
   for (const auto& [known, mark] : *marks) known_[known] = std::max(MarkOf(known_, known), mark);
   found_[folder.id] = std::move(*marks);
   co_return Result<void>();
@@ -96,7 +100,7 @@ host::Task<std::vector<Result<void>>> FolderMarks::Write(std::vector<Folder> fol
   for (const Folder& folder : folders) {
     Marks marks = known_;
     marks[folder.id] = mark;
-    writes.push_back(ReplaceFile(*folder.disk, kFile, TextOf(marks)));
+    writes.push_back(ReplaceChecksummedFile(folder.disk, kFile, TextOf(marks)));
   }
   auto written = co_await host::All(std::move(writes));
   lowest_ = mark;

@@ -35,7 +35,7 @@ class FolderMarks {
     host::Disk* disk = nullptr;
   };
 
-  // Learns what a folder has; none if an older version used it last. Once for each, before Write.
+  // Learns what a folder has; none if the file is missing or corrupt. Once for each, before Write.
   host::Task<Result<void>> Read(Folder folder);
 
   // The highest mark that the folder can show, with what its siblings say for it; 0: it has none.

@@ -107,6 +107,27 @@ TEST_F(FolderMarksTest, ThatReachedOnlySomeFoldersGiveNobodyAway) {
   EXPECT_EQ(ShownBy(1), ShownBy(0));
 }
 
+TEST_F(FolderMarksTest, AreUnknownWhereTheFileIsCorrupt) {
+  Mark({0}, 40);
+  const std::string intact = Copy(0);
+  for (size_t at = 0; at < intact.size(); ++at) {
+    std::string flipped = intact;
+    flipped[at] ^= 2;
+    for (const std::string& corrupt : {flipped, intact.substr(0, at), std::string(at, '\0')}) {
+      PutBack(0, corrupt);
+      Open({0});
+      ASSERT_EQ(ShownBy(0), LogIndex(0)) << corrupt;
+    }
+  }
+  EXPECT_EQ(Mark({0}, 50), LogIndex(51));
+}
+
+TEST_F(FolderMarksTest, AreReadWithoutAChecksum) {
+  PutBack(0, FolderAt(0).id.ToString() + " 5\n");
+  Open({0});
+  EXPECT_EQ(ShownBy(0), LogIndex(5));
+}
+
 TEST_F(FolderMarksTest, OfOtherWordsAreRefused) {
   const std::string id = FolderAt(0).id.ToString();
   EXPECT_TRUE(MarksIn(""));

@@ -46,7 +46,7 @@ Result<fs::path> KeepCopy(const fs::path& folder) {
     copy = folder / ("before-recovery-" + std::to_string(number));
     if (fs::create_directory(copy, error)) break;
   }
-  for (const char* name : {"quorum", "quorum.mark", "identity"}) {
+  for (const char* name : {"quorum", "quorum.mark", "identity", "identity.copy"}) {
     if (!error && fs::exists(folder / name, error))
       fs::copy(folder / name, copy / name, fs::copy_options::recursive, error);
   }

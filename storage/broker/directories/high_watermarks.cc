@@ -10,7 +10,7 @@
 
 #include "common/base/gathered.h"
 #include "common/host/homebound.h"
-#include "common/identity/data_folder.h"
+#include "common/identity/checksummed_file.h"
 
 namespace weir::broker {
 namespace {
@@ -22,7 +22,7 @@ constexpr Duration kRetriedAfter = std::chrono::seconds(1);
 
 void HighWatermarks::Read(Callback<void()> done) {
   host::Spawn<Result<std::string>>(
-      identity::ReadFile(host_.disk, kHighWatermarksFile),
+      identity::ReadChecksummedFile(&host_.disk, kHighWatermarksFile),
       lifetime_.Bind([this, done = std::move(done)](Result<std::string> text) mutable {
         Result<OffsetCheckpoint> read;
         if (text) {
@@ -118,11 +118,12 @@ void HighWatermarks::WriteIfChanged(OffsetCheckpoint now, Callback<void()> done)
     return WriteAgain();
   }
   std::string text = TextOf(now);
-  host::Spawn<Result<void>>(identity::ReplaceFile(host_.disk, kHighWatermarksFile, std::move(text)),
-                            lifetime_.Bind([this, now = std::move(now),
-                                            done = std::move(done)](Result<void> how) mutable {
-                              Written(how, std::move(now), std::move(done));
-                            }));
+  host::Spawn<Result<void>>(
+      identity::ReplaceChecksummedFile(&host_.disk, kHighWatermarksFile, std::move(text)),
+      lifetime_.Bind(
+          [this, now = std::move(now), done = std::move(done)](Result<void> how) mutable {
+            Written(how, std::move(now), std::move(done));
+          }));
 }
 
 void HighWatermarks::Written(const Result<void>& how, OffsetCheckpoint what,

@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "common/identity/data_folder.h"
 #include "tests/sim/world.h"
 
 namespace weir::broker {
@@ -134,6 +135,21 @@ TEST_F(OfADirectory, AreLearntAnewWhereTheFileIsSpoilt) {
   world_.RunFor(seconds(6));
   process_.Kill();
   process_.disk().CorruptByte(kHighWatermarksFile, 0);
+  Start();
+  EXPECT_EQ(marks_->Of(kOne), Offset(0));
+}
+
+TEST_F(OfADirectory, AreNotRaisedByAFlippedDigit) {
+  Start();
+  Watch();
+  now_ = {{kOne, Offset(5)}};
+  world_.RunFor(seconds(6));
+  std::string text = process_.disk().Contents(kHighWatermarksFile);
+  text[text.size() - 2] = '7';
+  host::Spawn<Result<void>>(identity::ReplaceFile(process_.host_disk(0), kHighWatermarksFile, text),
+                            [](const Result<void>& put) { EXPECT_TRUE(put); });
+  world_.RunFor(seconds(1));
+  process_.Kill();
   Start();
   EXPECT_EQ(marks_->Of(kOne), Offset(0));
 }

@@ -10,7 +10,7 @@
 
 #include "common/host/homebound.h"
 #include "common/host/task.h"
-#include "common/identity/data_folder.h"
+#include "common/identity/checksummed_file.h"
 #include "storage/broker/directories/directory.h"
 #include "storage/broker/replicas/partitions.h"
 
@@ -78,7 +78,7 @@ class Scrubber::Round {
     if (waiting_) return TakeOver(*std::exchange(waiting_, std::nullopt));
     if (directory_->shard().index != 0) return;
     host::Spawn<Result<std::string>>(
-        identity::ReadFile(directory_->host().disk, kFile),
+        identity::ReadChecksummedFile(&directory_->host().disk, kFile),
         lifetime_.Bind([this](Result<std::string> text) {
           const auto place = text ? Decode(*text) : std::nullopt;
           const size_t shards = directory_->shard().count;
@@ -180,7 +180,7 @@ class Scrubber::Round {
     is_noting_ = true;
     std::string text = Encode({*at_, next_});
     host::Spawn<Result<void>>(
-        identity::ReplaceFile(directory_->host().disk, kFile, std::move(text)),
+        identity::ReplaceChecksummedFile(&directory_->host().disk, kFile, std::move(text)),
         lifetime_.Bind([this](const Result<void>& noted) {
           is_noting_ = false;
           if (!noted) LOG(WARNING) << "cannot note how far it is scrubbed: " << noted.error();

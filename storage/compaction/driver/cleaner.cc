@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "storage/log/files.h"
+#include "common/identity/checksummed_file.h"
 
 namespace weir::compaction {
 namespace {
@@ -18,29 +18,19 @@ constexpr int kPausesAfterFailure = 8;
 constexpr Duration kBackoffMax = std::chrono::hours(1);
 constexpr int kLookedAtPerTurn = 500;
 
-host::Task<Result<void>> WriteEnds(host::Disk& disk, std::string path, std::string text) {
-  std::string fresh = path + ".tmp";
-  auto wrote = co_await log::WriteWholeFile(disk, fresh, std::move(text), log::Durability::kSynced);
-  if (wrote) wrote = co_await log::RenamePath(disk, fresh, path);
-  size_t slash = path.rfind('/');
-  std::string folder = slash == std::string::npos ? "" : path.substr(0, slash);
-  if (wrote) wrote = co_await log::SyncFolderNames(disk, folder);
-  co_return wrote;
-}
-
 // Replaces the entries of `shard` in the file, and keeps those of the other shards.
 host::Task<Result<void>> MergeEnds(host::Disk* disk, std::string path, sharding::ShardSlot shard,
                                    CleanEnds ends) {
   if (shard.count > 1) {
-    auto read = co_await log::ReadWholeFile(*disk, path);
+    auto read = co_await identity::ReadChecksummedFile(disk, path);
     // The write must go ahead if the read failed, because it may lower an entry. A log that loses
     // its entry is only compacted again.
-    const auto stored = read ? DecodeCleanEnds(read->view()) : std::nullopt;
+    const auto stored = read ? DecodeCleanEnds(*read) : std::nullopt;
     for (const auto& entry : stored.value_or(CleanEnds())) {
       if (!shard.Owns(entry.first)) ends.insert(entry);
     }
   }
-  co_return co_await WriteEnds(*disk, std::move(path), EncodeCleanEnds(ends));
+  co_return co_await identity::ReplaceChecksummedFile(disk, std::move(path), EncodeCleanEnds(ends));
 }
 
 }  // namespace
@@ -66,17 +56,17 @@ void Cleaner::Share(sharding::ShardSlot shard, CleanerTurns turns) {
 
 void Cleaner::Load() {
   if (std::exchange(is_loading_, true)) return;
-  host::Spawn(log::ReadWholeFile(host_.disk, path_),
-              Callback<void(Result<Bytes>)>(lifetime_.Bind([this](Result<Bytes> read) {
+  host::Spawn(identity::ReadChecksummedFile(&host_.disk, path_),
+              Callback<void(Result<std::string>)>(lifetime_.Bind([this](Result<std::string> read) {
                 Loaded(std::move(read));
                 is_loaded_ = true;
                 Look();
               })));
 }
 
-void Cleaner::Loaded(Result<Bytes> read) {
+void Cleaner::Loaded(Result<std::string> read) {
   if (!read && read.error().kind == Error::Kind::kNotFound) return;
-  auto ends = read ? DecodeCleanEnds(read->view()) : std::nullopt;
+  auto ends = read ? DecodeCleanEnds(*read) : std::nullopt;
   if (!ends) {
     LOG(WARNING) << path_ << " cannot be read, and compacted logs are cleaned from their starts: "
                  << (read ? "it is damaged" : read.error().message);

@@ -102,7 +102,7 @@ class Cleaner {
 
   // Reads what was clean, with the first log that enters.
   void Load();
-  void Loaded(Result<Bytes> read);
+  void Loaded(Result<std::string> read);
   void LowerTo(const PartitionId& id, Offset end);
   void SaveSoon();
   void Save(sharding::TurnQueue::Turn turn);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/compaction/driver/cleaner.h"
 
+#include "common/identity/checksummed_file.h"
 #include "storage/compaction/driver/driver_fixture.h"
 
 namespace weir::compaction {
@@ -33,6 +34,8 @@ class CleanerFixture {
   }
   void Enter(int index) { cleaner->Enter(Partition(index), logs.at(index).get(), config); }
   std::string* File() { return world.Find("data/cleaner-offset-checkpoint"); }
+  // The file without its checksum line.
+  std::string Text() { return File()->substr(File()->find('\n') + 1); }
 
   TimedWorld world;
   CompactionConfig config;
@@ -69,12 +72,12 @@ TEST(Cleaner, ShardsTakeTurnsAndShareOneCheckpoint) {
   other.Enter(Partition(1), &t.Dirty(1), t.config);
   while (t.world.RunOne()) ASSERT_FALSE(t.cleaner->running() && other.running());
   t.world.RunAll();
-  EXPECT_EQ(DecodeCleanEnds(*t.File()),
+  EXPECT_EQ(DecodeCleanEnds(t.Text()),
             CleanEnds({{Partition(0), Offset(8)}, {Partition(1), Offset(8)}}));
   t.cleaner->Cut(Partition(0), Offset(2));
   other.Cut(Partition(1), Offset(4));
   t.world.RunAll();
-  EXPECT_EQ(DecodeCleanEnds(*t.File()),
+  EXPECT_EQ(DecodeCleanEnds(t.Text()),
             CleanEnds({{Partition(0), Offset(2)}, {Partition(1), Offset(4)}}));
 }
 
@@ -142,7 +145,7 @@ TEST(Cleaner, RemembersWhatIsClean) {
   t.Enter(0);
   t.world.RunAll();
   ASSERT_NE(t.File(), nullptr);
-  EXPECT_EQ(*t.File(), "0\n1\n" + Partition(0).topic.ToString() + " 0 8\n");
+  EXPECT_EQ(t.Text(), "0\n1\n" + Partition(0).topic.ToString() + " 0 8\n");
   t.world.Crash();
   t.Restart();
   t.Enter(0);
@@ -151,7 +154,7 @@ TEST(Cleaner, RemembersWhatIsClean) {
   EXPECT_EQ(t.cleaner->totals().runs, 0);
   t.cleaner->Forget(Partition(0));
   t.world.RunAll();
-  EXPECT_EQ(*t.File(), "0\n0\n");
+  EXPECT_EQ(*t.File(), identity::WithChecksum(kCleanEndsName, "0\n0\n"));
 }
 
 TEST(Cleaner, BeginsAnewWhereItsFileIsDamaged) {
@@ -160,6 +163,19 @@ TEST(Cleaner, BeginsAnewWhereItsFileIsDamaged) {
   t.Enter(0);
   t.world.RunAll();
   *t.File() = "0\n1\nwhat?\n";
+  t.Restart();
+  t.Enter(0);
+  t.world.RunAll();
+  EXPECT_EQ(t.cleaner->totals().runs, 1);
+  EXPECT_EQ(t.cleaner->CleanEnd(Partition(0)), Offset(8));
+}
+
+TEST(Cleaner, DoesNotBelieveAFlippedDigit) {
+  CleanerFixture t;
+  t.Dirty(0);
+  t.Enter(0);
+  t.world.RunAll();
+  t.File()->at(t.File()->size() - 2) ^= 1;
   t.Restart();
   t.Enter(0);
   t.world.RunAll();
@@ -185,7 +201,7 @@ TEST(Cleaner, WhatIsCutIsDirtyAgain) {
   t.Enter(0);
   t.world.RunAll();
   EXPECT_EQ(t.cleaner->CleanEnd(Partition(0)), Offset(3));
-  EXPECT_EQ(*t.File(), "0\n1\n" + Partition(0).topic.ToString() + " 0 3\n");
+  EXPECT_EQ(t.Text(), "0\n1\n" + Partition(0).topic.ToString() + " 0 3\n");
 }
 
 TEST(Cleaner, ALogThatCannotBeCleanedHoldsNobodyUp) {
