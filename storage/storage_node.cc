@@ -31,12 +31,16 @@ namespace {
 // Holds the node epoch that a clean stop leaves behind. No log is opened before the node has
 // registered with another epoch, so a later crash is never taken for a clean stop.
 constexpr char kCleanStopFile[] = "clean-stop";
+// Only the controller can tell whether that epoch is the last. So a clean stop also leaves this
+// empty file, which the next start removes before it opens a log.
+constexpr char kLogsClosedFile[] = "logs-closed";
 constexpr size_t kUnusedIncarnationsMax = 64;
 
-// The lines of that file.
+// What those files say.
 struct CleanStop {
   NodeEpoch epoch;
   std::vector<Incarnation> unused_incarnations = {};
+  bool were_logs_closed = false;
 };
 
 metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint& endpoint) {
@@ -79,7 +83,14 @@ host::Task<Result<CleanStop>> TakeWords(identity::FolderMarks& marks,
                                         identity::FolderMarks::Folder folder) {
   auto read = co_await marks.Read(folder);
   if (!read) co_return std::unexpected(read.error());
-  co_return co_await ReadCleanStop(*folder.disk);
+  auto stop = co_await ReadCleanStop(*folder.disk);
+  if (!stop) co_return stop;
+  const auto closed = co_await identity::ReadFile(*folder.disk, kLogsClosedFile);
+  if (!closed && closed.error().kind == Error::Kind::kNotFound) co_return stop;
+  auto removed = co_await identity::RemoveFile(*folder.disk, kLogsClosedFile);
+  if (!removed) co_return std::unexpected(removed.error());
+  stop->were_logs_closed = closed.has_value();
+  co_return stop;
 }
 
 std::vector<Shard*> Each(const std::vector<std::unique_ptr<Shard>>& shards) {
@@ -263,11 +274,16 @@ host::Task<Result<void>> StorageNode::ReadWords() {
     words.push_back(TakeWords(marks_, {folder.identity.directory, folder.disk}));
   }
   auto taken = co_await host::All(std::move(words));
+  if (std::ranges::any_of(taken,
+                          [](const auto& each) { return each && !each->were_logs_closed; })) {
+    TellAll([](Shard& shard) { shard.replicas().partitions().NoteCrash(); });
+  }
   for (size_t i = 0; i < asked.size(); ++i) {
-    const auto [said, unused] = taken[i].value_or(CleanStop());
+    const CleanStop stop = taken[i].value_or(CleanStop());
+    const NodeEpoch said = stop.epoch;
     // A directory gets its first mark before the node serves from it.
     if (taken[i] && said == NodeEpoch(0) && marks_.ShownBy(asked[i]) == LogIndex(0)) continue;
-    unused_incarnations_ = unused;
+    unused_incarnations_ = stop.unused_incarnations;
     agreed = agreed.value_or(said) == said ? said : NodeEpoch(0);
     if (taken[i]) continue;
     DirectoryFailed(asked[i], taken[i].error());
@@ -683,6 +699,7 @@ host::Task<void> StorageNode::WriteCleanStop(NodeEpoch epoch) {
   for (const identity::OpenFolder& folder : disks_.folders().open) {
     if (!disks_.Works(folder)) continue;
     writes.push_back(identity::ReplaceChecksummedFile(folder.disk, kCleanStopFile, text));
+    writes.push_back(identity::ReplaceFile(*folder.disk, kLogsClosedFile, ""));
   }
   for (const Result<void>& written : co_await host::All(std::move(writes))) {
     if (!written) LOG(ERROR) << "cannot write down the clean stop: " << written.error();

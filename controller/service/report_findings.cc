@@ -162,21 +162,20 @@ void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
                                                 : LedPartition(facts.image, report, loss);
       if (!partition) continue;
       std::ostringstream message;
-      message << *partition << " may " << (loss.is_given_up() ? "have lost" : "lack")
-              << " acknowledged records from offset " << loss.start_offset()
-              << " on, because the end of its log on node " << report.node_id()
-              << " was corrupt or missing. ";
       if (loss.is_given_up()) {
-        message << "It has gone on without a replica that was known to have them. Produce those "
-                   "that are missing again, and check that node's disk";
+        message << *partition << " may have lost acknowledged records from offset "
+                << loss.start_offset() << " on: the log on node " << report.node_id()
+                << " ended below its saved high watermark, and no replica that responded had "
+                   "them. Produce those that are missing again, and check that node's disk";
         AddFinding(findings, Finding::SEVERITY_WARNING, "records_may_be_lost",
                    ResourceName(*partition), message);
         continue;
       }
-      message
-          << "It is unavailable until that node has heard from the other replicas, so bring "
-             "them back. If they will not return, set the topic's min.insync.replicas to 1, which "
-             "may give those records up";
+      message << *partition << " is unavailable, because node " << report.node_id()
+              << " has crashed and must compare its log with another replica's before it leads. "
+                 "Start the nodes of the other replicas. If they will not return, set the topic's "
+                 "min.insync.replicas to 1, which gives up any records from offset "
+              << loss.start_offset() << " on that only they have";
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "leader_lacks_records",
                  ResourceName(*partition), message);
     }

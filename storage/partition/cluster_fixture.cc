@@ -32,7 +32,8 @@ PartitionCluster::Node::Node(PartitionCluster* cluster, int id, host::Host host)
           [](NodeId node) { return EndpointOf(node.value()); }),
       partition(host, cluster->id_, NodeId(id), "partition", this, &streams,
                 {.lag_max = cluster->options_.lag_max}, cluster->known_high_watermark,
-                {.tier = cluster->options_.tier}),
+                {.tier = cluster->options_.tier,
+                 .has_crashed = cluster->record().replicas.at(NodeId(id)).epoch != kNoNodeEpoch}),
       feeds(
           host, [cluster] { return cluster->cluster_id; },
           [this](const PartitionId& asked) {
@@ -76,6 +77,10 @@ void PartitionCluster::Node::LeadershipChanged(const PartitionId& which,
 void PartitionCluster::Node::AskIsr(const node::v1::ChangeIsr& ask) {
   ++asks;
   cluster->world_.After(milliseconds(1), [c = cluster, id = id, ask] { c->Decide(id, ask); });
+}
+
+void PartitionCluster::Node::Resign(const PartitionId&, LeaderEpoch in) {
+  cluster->world_.After(milliseconds(1), [c = cluster, in] { c->Relieve(in); });
 }
 
 PartitionCluster::PartitionCluster(Options options) : options_(options), world_(options.seed) {
@@ -187,6 +192,14 @@ void PartitionCluster::Elect() {
   if (record.leader != before) record.leader_epoch = record.leader_epoch + 1;
 }
 
+void PartitionCluster::Relieve(LeaderEpoch epoch) {
+  replica::Assignment& record = state_.assignment;
+  if (epoch != record.leader_epoch || record.isr.size() < 2) return;
+  record.isr.erase(std::exchange(record.leader, kNoNode));
+  Elect();
+  Publish();
+}
+
 void PartitionCluster::Publish() {
   state_.assignment.partition_epoch = state_.assignment.partition_epoch + 1;
   for (const auto& [id, node] : nodes_) Tell(id);
@@ -220,6 +233,7 @@ void PartitionCluster::Decide(int asker, const node::v1::ChangeIsr& ask) {
   if (ask.leader_epoch() != record.leader_epoch.value()) refused = ErrorCode::kFencedLeaderEpoch;
   if (!refused) {
     record.isr = std::move(isr);
+    if (!record.IsUnderMinIsr()) record.eligible_leaders.clear();
     return Publish();
   }
   node(asker).host.strand.Post(

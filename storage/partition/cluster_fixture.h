@@ -42,6 +42,7 @@ class PartitionCluster {
     ~Node() override;
 
     void AskIsr(const node::v1::ChangeIsr& ask) override;
+    void Resign(const PartitionId&, LeaderEpoch in) override;
     void HighWatermarkRaised(const PartitionId& which, Offset to) override;
     void LeadershipChanged(const PartitionId& which, std::optional<LeaderEpoch> leads) override;
     void Failed(const PartitionId&, const Error& error) override { failure = error; }
@@ -134,6 +135,7 @@ class PartitionCluster {
   void Publish();
   void Tell(int id);
   void Elect();
+  void Relieve(LeaderEpoch epoch);
   void Decide(int asker, const node::v1::ChangeIsr& ask);
 
   const Options options_;

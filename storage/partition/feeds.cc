@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -11,8 +12,13 @@ namespace weir::partition {
 
 bool Feeds::YieldsTo(const replica::FollowRequest& request) {
   if (!replica_.stands() || replica_.is_handing_over) return false;
-  const bool yields = replica_.rules->YieldsTo(request, replica_.Now());
-  if (replica_.rules->has_effects() || !replica_.leading) replica_.settle();
+  replica::Replica& rules = *replica_.rules;
+  Offset corrupt_from = Offset::Max();
+  for (const log::Damage& damage : replica_.log->damages()) {
+    if (damage.from >= rules.high_watermark()) corrupt_from = std::min(corrupt_from, damage.from);
+  }
+  const bool yields = rules.YieldsTo(request, replica_.Now(), corrupt_from);
+  if (rules.has_effects() || !replica_.leading || !rules.serves()) replica_.settle();
   return yields;
 }
 

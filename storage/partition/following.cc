@@ -17,16 +17,6 @@ namespace {
 // What holds a follower back may end otherwise than by time.
 constexpr Duration kLookAgain = std::chrono::milliseconds(500);
 
-// Recovery estimates where a corrupt range at the end of a log ends. The estimate is wrong if one
-// of the leader's batches spans that offset.
-std::optional<Offset> EndBeforeMisjudgedRange(const log::Log& log, const Bytes& batches) {
-  const auto last = std::ranges::find(log.damages(), log.end(), &log::Damage::to);
-  if (last == log.damages().end()) return std::nullopt;
-  const auto first = records::ParseHeader(batches.view());
-  if (!first || first->base_offset >= log.end()) return std::nullopt;
-  return last->from;
-}
-
 // A leader that may have lost its last records decides by this whether the follower can replace it.
 void DescribeTail(const log::Log& log, LeaderEpoch last_epoch, node::v1::Follow* follow) {
   for (const log::Damage& damage : log.damages()) {
@@ -125,7 +115,7 @@ void Following::SendFollow() {
   follow->set_log_start(replica_.log->start().value());
   follow->set_clean_end(replica_.clean_end.value());
   DescribeTail(*replica_.log, request.last_epoch, follow);
-  follow->set_is_loss_in_doubt(replica_.rules->is_loss_in_doubt());
+  follow->set_is_loss_in_doubt(!replica_.rules->is_sure());
   clean_end_told_ = replica_.clean_end;
   if (connected_) streams_->Send(*connected_, std::move(message));
   held_follow_.reset();
@@ -231,11 +221,6 @@ void Following::OnData(const node::v1::Data& data, Bytes records) {
   const LeaderEpoch epoch(data.leader_epoch());
   const Offset begin(data.offset());
   if (!replica_.rules->TakesData(epoch, data.follow_id(), begin, now)) return;
-  if (const std::optional<Offset> end = EndBeforeMisjudgedRange(*replica_.log, records)) {
-    replica_.rules->LeaderDiverges(epoch, data.follow_id(), {epoch, *end}, replica_.log->epochs(),
-                                   now);
-    return;
-  }
   const auto size = static_cast<int64_t>(records.size());
   Answer<void> appended = replica_.log->AppendAsFollower(std::move(records), epoch);
   if (!appended) {

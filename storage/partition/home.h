@@ -33,6 +33,8 @@ struct Home {
   std::shared_ptr<log::IndexBudget> index_budget = nullptr;
   // The shard's. Null on a node without a bucket.
   RemoteTier* tier = nullptr;
+  // As in log::InDirectory, for the first opening of this replica's log.
+  bool has_crashed = false;
 };
 
 }  // namespace weir::partition

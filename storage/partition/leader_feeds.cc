@@ -232,7 +232,7 @@ void FeedStream::Follow(const node::v1::Follow& follow) {
                       .corrupt_end = Offset(follow.corrupt_end()),
                       .previous_epoch = LeaderEpoch(follow.previous_epoch()),
                       .previous_epoch_end = Offset(follow.previous_epoch_end()),
-                      .is_loss_in_doubt = follow.is_loss_in_doubt()});
+                      .is_unsure = follow.is_loss_in_doubt()});
 }
 
 void FeedStream::Resume(const PartitionId& id) {

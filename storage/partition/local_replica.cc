@@ -90,10 +90,10 @@ Refusal LocalReplica::NotLeader() const {
     return {ErrorCode::kNotLeaderOrFollower, Text(id, " is changing its leader")};
   const NodeId leader = wanted.assignment.leader;
   if (leader == kNoNode) return {ErrorCode::kNotLeaderOrFollower, Text(id, " has no leader now")};
-  if (leader == self && rules && rules->is_loss_in_doubt()) {
+  if (leader == self && rules && !rules->is_sure()) {
     return {ErrorCode::kNotLeaderOrFollower,
-            Text("node ", self, " may have lost the last records of ", id,
-                 ", and waits for a replica that has them; start the other replicas")};
+            Text("node ", self, " has crashed, and compares its log of ", id,
+                 " with another replica's before it leads; start the other replicas")};
   }
   if (leader == self) {
     return {ErrorCode::kNotLeaderOrFollower, Text("node ", self, " is about to lead ", id)};

@@ -18,13 +18,6 @@ bool AwaitsRebuild(const log::Log& log) {
   return log.transactions().has_missed() && log.damages().empty();
 }
 
-replica::LostTail LostTailOf(const log::Log& log) {
-  using enum replica::LossEvidence;
-  if (log.truncated_tail() == log::TruncatedTail::kNothing) return {};
-  return {log.truncated_tail() == log::TruncatedTail::kTorn ? kWeak : kStrong,
-          log.truncated_epoch()};
-}
-
 }  // namespace
 
 Partition::Partition(host::Host host, PartitionId id, NodeId self, std::string folder,
@@ -137,7 +130,7 @@ void Partition::OpenLog() {
   options_ = WantedOptions();
   const Home& home = replica_.home;
   log::OpenLog(replica_.host, folder_, options_, this,
-               {home.journal, id(), home.recoveries, home.recent, home.index_budget},
+               {home.journal, id(), home.recoveries, home.recent, home.index_budget, !is_sure()},
                lifetime_.Bind([this](Result<std::unique_ptr<log::Log>> opened) {
                  Opened(std::move(opened));
                }));
@@ -151,7 +144,7 @@ void Partition::Opened(Result<std::unique_ptr<log::Log>> opened) {
     replica_.log = std::move(*opened);
     if (!replica_.rules) {
       replica_.rules.emplace(replica_.self, config_, replica_.positions(), replica_.Now(),
-                             known_high_watermark_, LostTailOf(*log()));
+                             known_high_watermark_, log()->is_end_unverified());
     }
     replica_.LocalMoved();
   }
@@ -242,7 +235,7 @@ void Partition::Settle() {
     for (const records::Marker& marker : std::exchange(missing_markers_, {})) AppendLost(marker);
   }
   ReportSuspectedLoss();
-  if (is_open() && !replica_.rules->is_loss_in_doubt()) replica_.log->ForgetTruncatedTail();
+  if (replica_.stands() && is_sure() && log()->is_end_unverified()) replica_.log->ConfirmEnd();
   appends_.AnswerSafe();
   handover_.Review();
   deletions_.AnswerDone();
@@ -253,10 +246,13 @@ void Partition::Settle() {
 
 void Partition::ReportSuspectedLoss() {
   const std::optional<replica::SuspectedLoss> loss = suspected_loss();
-  if (loss) hooks_->SuspectsLoss(id());
-  const bool leads_with_loss = loss && replica_.rules->leads();
-  if (!std::exchange(has_logged_loss_, leads_with_loss) && leads_with_loss) {
-    LOG(ERROR) << id() << " may have lost acknowledged records from offset " << loss->from << " on";
+  if (!loss) return;
+  hooks_->SuspectsLoss(id());
+  if (!loss->given_up_at) {
+    LOG_EVERY_T(WARNING, 10) << id() << " waits for another replica, to compare their logs";
+  } else if (!std::exchange(has_logged_loss_, true)) {
+    LOG(ERROR) << id() << " has lost committed records from offset " << loss->from
+               << " on, and no replica that responded has them";
   }
 }
 
@@ -284,8 +280,9 @@ void Partition::CarryOut(const replica::AskIsr& effect) {
 }
 
 void Partition::CarryOut(const replica::Resign& effect) {
-  LOG(WARNING) << id() << " resigns in favour of node " << effect.successor
-               << ", whose log continues beyond offset " << log()->end();
+  LOG(WARNING) << id() << " resigns in favour of node " << effect.successor << ", whose log has "
+               << (log()->damages().empty() ? "more records" : "all committed records")
+               << "; its own ends at offset " << log()->end();
   hooks_->Resign(id(), effect.leader_epoch);
 }
 
@@ -488,6 +485,10 @@ Offset Partition::high_watermark() const {
 
 Offset Partition::high_watermark_to_save() const {
   return replica_.rules ? replica_.rules->high_watermark_to_save() : known_high_watermark_;
+}
+
+bool Partition::is_sure() const {
+  return replica_.rules ? replica_.rules->is_sure() : !replica_.home.has_crashed;
 }
 
 std::optional<replica::SuspectedLoss> Partition::suspected_loss() const {

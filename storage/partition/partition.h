@@ -174,6 +174,7 @@ class Partition : private log::LogEvents {
   Offset high_watermark() const;
   // As in replica::Replica.
   Offset high_watermark_to_save() const;
+  bool is_sure() const;
   std::optional<replica::SuspectedLoss> suspected_loss() const;
 
   // To be called now and then: lets the log delete what it need not keep, up to the high watermark.

@@ -49,6 +49,10 @@ struct Assignment {
     if (PLANTED_BUG("replica: the page cache counts as the disk")) return appended;
     return flush ? flushed : appended;
   }
+  // It has every committed record, unless its disk has lost some.
+  bool IsElectable(NodeId node) const {
+    return isr.contains(node) || eligible_leaders.contains(node);
+  }
   bool IsUnderMinIsr() const {
     const int64_t least = std::min<int64_t>(min_isr, static_cast<int64_t>(replicas.size()));
     return static_cast<int64_t>(isr.size()) < least;

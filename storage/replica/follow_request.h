@@ -25,8 +25,8 @@ struct FollowRequest {
   // The epoch before `last_epoch` in its log, and where that ends.
   LeaderEpoch previous_epoch = kNoLeaderEpoch;
   Offset previous_epoch_end{0};
-  // It has probably lost acknowledged records itself.
-  bool is_loss_in_doubt = false;
+  // It may have lost its last records itself.
+  bool is_unsure = false;
 };
 
 // What a follower says when it stops following. Neither holds for a stream that breaks.

@@ -253,6 +253,25 @@ std::vector<NodeId> Followers::HoldersOf(Offset from, Offset to) const {
   return holders;
 }
 
+NodeId Followers::LongestEndingAt(const ReplicaState& state, Offset offset) const {
+  const Assignment& record = state.assignment;
+  NodeId found = kNoNode;
+  for (const auto& [node, progress] : followers_) {
+    const Member& member = record.replicas.at(node);
+    if (!member.active) continue;
+    if (progress.epoch != member.epoch || progress.appended > offset) {
+      if (PLANTED_BUG("corrupt range: an intact copy is not awaited")) continue;
+      return kNoNode;
+    }
+    const bool has_all_before =
+        Counted(state, progress) == offset || PLANTED_BUG("corrupt range: the successor lags");
+    const bool is_electable =
+        record.IsElectable(node) || PLANTED_BUG("corrupt range: any follower takes over");
+    if (has_all_before && is_electable && !member.is_degraded) found = node;
+  }
+  return found;
+}
+
 Offset Followers::LowWatermark(const std::set<NodeId>& isr, Offset own) const {
   Offset least = own;
   for (const auto& [node, progress] : followers_) {

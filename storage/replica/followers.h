@@ -71,6 +71,9 @@ class Followers {
   std::map<NodeId, Offset> InSyncWith(const std::set<NodeId>& isr, Offset offset) const;
   // Whose logs hold all of [from, to).
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
+  // An in-sync or eligible follower that can lead and whose log ends at `offset`, provided that
+  // every replica on an active node has followed and none has more. Otherwise kNoNode.
+  NodeId LongestEndingAt(const ReplicaState& state, Offset offset) const;
   // No log of `isr` begins before it, nor before `own`.
   Offset LowWatermark(const std::set<NodeId>& isr, Offset own) const;
   // All logs are compacted up to there. One that was not heard of may not be at all.

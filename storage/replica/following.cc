@@ -28,6 +28,19 @@ void Following::Apply(ReplicaState& state, const Assignment& before) {
   if (is_registered_anew) FollowAnew(state);
 }
 
+bool Following::HasCaughtUp(const ReplicaState& state, const Assignment& before) const {
+  const Assignment& record = state.assignment;
+  if (PLANTED_BUG("unsure: any follower is sure")) return was_accepted_;
+  if (!was_accepted_ || !record.isr.contains(state.self)) return false;
+  // A leader that gives way can still be in the ISR when it begins to follow.
+  if (before.isr.contains(state.self)) {
+    return state.positions.last_epoch == before.leader_epoch &&
+           state.positions.end >= leader_high_watermark_;
+  }
+  // A leader admits only followers that have caught up, but an eligible one can be elected earlier.
+  return record.leader != state.self || !before.eligible_leaders.contains(state.self);
+}
+
 void Following::LocalMoved(ReplicaState& state) {
   FollowIfReady(state);
   AcknowledgeIfMoved(state);
@@ -111,6 +124,7 @@ bool Following::TakesData(const ReplicaState& state, Offset offset) {
 
 void Following::LeaderHighWatermark(ReplicaState& state, Offset high_watermark) {
   phase_ = Phase::kReconciled;
+  was_accepted_ = true;
   backoff_ = state.config.follow_backoff;
   leader_high_watermark_ = std::max(leader_high_watermark_, high_watermark);
   AcknowledgeIfMoved(state);

@@ -46,6 +46,10 @@ class Following {
 
   bool is_stream_open() const { return stream_open_; }
   bool is_reconciled() const { return phase_ == Phase::kReconciled; }
+  // The leader has accepted one of its Follows, even if the stream has ended since.
+  bool was_accepted() const { return was_accepted_; }
+  // Whether the record, which replaces `before`, shows that it has every committed record.
+  bool HasCaughtUp(const ReplicaState& state, const Assignment& before) const;
   bool is_cutting() const { return phase_ == Phase::kCutting; }
   Instant NextDeadline(const ReplicaState& state) const;
   // Until when it expects more records from its leader. That may be in the past.
@@ -67,6 +71,7 @@ class Following {
 
   Phase phase_ = Phase::kWaiting;
   bool stream_open_;
+  bool was_accepted_ = false;
   // Of the last Follow sent.
   int64_t follow_id_ = 0;
   Instant follow_not_before_;

@@ -55,6 +55,31 @@ std::optional<Diverging> WhereDiverging(const ReplicaState& state, const LeaderE
   return std::nullopt;
 }
 
+// The log that leads from now on ends at `end`.
+void ReportIfShort(ReplicaState& state, Offset end) {
+  if (end < state.unverified_end->saved_high_watermark() ||
+      PLANTED_BUG("unsure: every crash is reported as a loss")) {
+    state.given_up = {end, state.now};
+  }
+}
+
+void BecomeSureIfDue(ReplicaState& state) {
+  if (state.is_sure()) return;
+  UnverifiedEnd& unverified = *state.unverified_end;
+  if (unverified.MustWait(state.assignment, state.positions, state.now)) return;
+  if (unverified.Best(state.assignment, state.positions) != nullptr) return;
+  ReportIfShort(state, state.positions.end);
+  unverified.BecomeSure();
+}
+
+const FollowRequest* BetterLog(const ReplicaState& state) {
+  const std::optional<UnverifiedEnd>& unverified = state.unverified_end;
+  if (!unverified || unverified->MustWait(state.assignment, state.positions, state.now)) {
+    return nullptr;
+  }
+  return unverified->Best(state.assignment, state.positions);
+}
+
 }  // namespace
 
 void Leading::Apply(ReplicaState& state) {
@@ -71,34 +96,41 @@ void Leading::LocalMoved(ReplicaState& state, const Positions& before) {
 }
 
 void Leading::Review(ReplicaState& state) const {
+  BecomeSureIfDue(state);
   // In this order: who has left no longer holds the high watermark, which then judges who may join.
   RaiseHighWatermark(state);
-  if (!ReviewSuccession(state)) ReviewIsr(state);
+  const NodeId successor = Successor(state);
+  successor == kNoNode ? ReviewIsr(state) : GiveWay(state, successor);
 }
 
-// The successor has all of this log, so it may join the ISR without following.
-bool Leading::ReviewSuccession(ReplicaState& state) const {
-  if (!state.unverified_end) return false;
-  UnverifiedEnd& unverified = *state.unverified_end;
+NodeId Leading::Successor(const ReplicaState& state) const {
+  if (const FollowRequest* better = BetterLog(state)) return better->node;
+  if (corrupt_from_ == Offset::Max() || corrupt_from_ < state.high_watermark) return kNoNode;
+  // The corrupt range was never committed, nobody can repair it, and nobody can fetch past it.
+  return followers_.LongestEndingAt(state, corrupt_from_);
+}
+
+// The successor has every committed record of this log, so it may join the ISR as it is.
+void Leading::GiveWay(ReplicaState& state, NodeId successor) const {
   const Assignment& record = state.assignment;
-  unverified.TrackSuccessor(record);
-  if (unverified.GiveUpIfDue(record, state.now)) state.given_up = {state.positions.end, state.now};
-  const NodeId successor = unverified.Successor(record);
-  const std::set<NodeId> pair = {state.self, successor};
-  if (successor == kNoNode || !unverified.IsReady(successor, state.now) || !MayAsk(state)) {
-    return unverified.IsSuspended(record);
+  if (!MayAsk(state)) return;
+  const FollowRequest* better = BetterLog(state);
+  if (better && !state.unverified_end->IsReady(record, state.positions, successor, state.now)) {
+    return;
   }
+  const std::set<NodeId> pair = {state.self, successor};
   if (record.isr == pair) {
+    if (better && !state.is_sure()) ReportIfShort(state, better->offset);
     state.effects.push_back(Resign{record.leader_epoch, successor});
   } else {
     const AskIsr ask = AskFor(state, pair);
     state.pending_isr.Ask(ask);
     state.effects.push_back(ask);
   }
-  return true;
 }
 
 void Leading::RaiseHighWatermark(ReplicaState& state) const {
+  if (!state.is_sure()) return;
   const Assignment& record = state.assignment;
   if (record.remote) state.RaiseTo(std::min(record.remote->end, state.counted()));
   // Strict: below min.insync.replicas nothing becomes visible, whatever the acks. What left the ISR
@@ -157,31 +189,33 @@ void Leading::IsrRefused(ReplicaState& state) {
   const int factor = followers_.Stalled(state).empty() ? 1 : 5;
   ask_not_before_ = state.now + factor * state.config.ask_backoff;
   // A successor that cannot join, such as one with a hung disk, must not suspend the leader.
-  if (auto& unverified = state.unverified_end) {
-    unverified->Forget(unverified->Successor(state.assignment));
-    unverified->TrackSuccessor(state.assignment);
-  }
+  if (const FollowRequest* better = BetterLog(state)) state.unverified_end->Forget(better->node);
+  BecomeSureIfDue(state);
   RaiseHighWatermark(state);
 }
 
 // The follower repeats its request until it leads, which also repeats a resignation that was lost.
-bool Leading::YieldsTo(ReplicaState& state, const FollowRequest& request) const {
-  if (!state.unverified_end || WhyNotFollowed(state, followers_, request)) return false;
-  const auto comparison =
-      state.unverified_end->Compare(state.assignment, state.positions, request, state.now);
-  if (comparison == UnverifiedEnd::Comparison::kConfirmed) {
-    // The lost batch was not committed, but acks=1 may have acknowledged it.
-    if (state.unverified_end->has_strong_evidence())
-      state.given_up = {state.positions.end, state.now};
-    state.unverified_end.reset();
+bool Leading::YieldsTo(ReplicaState& state, const FollowRequest& request, Offset corrupt_from) {
+  if (WhyNotFollowed(state, followers_, request)) return false;
+  corrupt_from_ = corrupt_from;
+  std::optional<UnverifiedEnd>& unverified = state.unverified_end;
+  if (!unverified && corrupt_from == Offset::Max()) return false;
+  if (unverified) unverified->Hear(state.assignment, request, state.now);
+  if (unverified && unverified->IsConfirmedBy(state.assignment, state.positions, request)) {
+    if (!unverified->is_sure()) ReportIfShort(state, state.positions.end);
+    unverified.reset();
   }
-  ReviewSuccession(state);
-  return comparison == UnverifiedEnd::Comparison::kLonger;
+  Review(state);
+  return Successor(state) == request.node ||
+         (unverified && unverified->MayReplace(state.assignment, state.positions, request));
 }
 
 FollowAnswer Leading::FollowerFollows(ReplicaState& state, const FollowRequest& request,
                                       const LeaderEpochs& epochs) {
   if (auto refused = WhyNotFollowed(state, followers_, request)) return *refused;
+  if (!state.is_sure() && !PLANTED_BUG("unsure: followers are truncated")) {
+    return Refused{ErrorCode::kNotLeaderOrFollower};
+  }
   if (MustRestart(state, request, epochs)) {
     restarts_[request.node] = state.assignment.remote->end;
     return Refused{ErrorCode::kOffsetMovedToTieredStorage};

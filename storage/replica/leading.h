@@ -30,12 +30,14 @@ class Leading {
   void IsrRefused(ReplicaState& state);
 
   // As in Replica.
-  bool YieldsTo(ReplicaState& state, const FollowRequest& request) const;
+  bool YieldsTo(ReplicaState& state, const FollowRequest& request, Offset corrupt_from);
   FollowAnswer FollowerFollows(ReplicaState& state, const FollowRequest& request,
                                const LeaderEpochs& epochs);
   void FollowerAcked(ReplicaState& state, NodeId node, Offset appended, Offset flushed);
   void FollowerGone(ReplicaState& state, NodeId node, UnfollowReason reason);
 
+  // The follower that is to lead instead, or kNoNode.
+  NodeId Successor(const ReplicaState& state) const;
   // The high watermark has reached all that an earlier leader may have shown.
   bool KnowsHighWatermark(const ReplicaState& state) const {
     return state.high_watermark >= epoch_start_;
@@ -53,8 +55,7 @@ class Leading {
                    const LeaderEpochs& epochs) const;
   void RaiseHighWatermark(ReplicaState& state) const;
   void ReviewIsr(ReplicaState& state) const;
-  // Whether it is suspended, so that the ISR is not reviewed as usual.
-  bool ReviewSuccession(ReplicaState& state) const;
+  void GiveWay(ReplicaState& state, NodeId successor) const;
   bool MayAsk(const ReplicaState& state) const {
     return !state.pending_isr.asked() && state.now >= ask_not_before_;
   }
@@ -67,6 +68,8 @@ class Leading {
   Offset epoch_start_;
   Instant ask_not_before_;
   Followers followers_;
+  // As the last YieldsTo was told.
+  Offset corrupt_from_ = Offset::Max();
   // Where followers were asked to restart their logs, until they follow.
   std::map<NodeId, Offset> restarts_;
 };

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "common/base/planted_bug.h"
+
 namespace weir::replica {
 namespace {
 
@@ -17,7 +19,7 @@ void CheckLawful(const Positions& p) {
 }  // namespace
 
 Replica::Replica(NodeId self, ReplicaConfig config, Positions positions, Instant now,
-                 Offset known_high_watermark, LostTail tail)
+                 Offset known_high_watermark, bool is_end_unverified)
     : state_{.self = self,
              .config = config,
              .positions = positions,
@@ -25,8 +27,10 @@ Replica::Replica(NodeId self, ReplicaConfig config, Positions positions, Instant
              .last_follow_id = now.ns,
              .now = now} {
   CheckLawful(positions);
-  if (known_high_watermark > positions.end) tail.evidence = LossEvidence::kStrong;
-  state_.unverified_end.emplace(tail, known_high_watermark);
+  const bool is_unsure =
+      (is_end_unverified && !PLANTED_BUG("unsure: a crash is no reason to compare")) ||
+      (known_high_watermark > positions.end && !PLANTED_BUG("unsure: a short log is sure"));
+  state_.unverified_end.emplace(!is_unsure, known_high_watermark);
 }
 
 void Replica::Apply(const Assignment& assignment, Instant now) {
@@ -39,10 +43,10 @@ void Replica::Apply(const Assignment& assignment, Instant now) {
   const bool is_same_reign =
       before.leader == assignment.leader && before.leader_epoch == assignment.leader_epoch;
   state_.pending_isr.RecordIs(assignment.partition_epoch);
-  // A leader admits only followers that have caught up, but an eligible one can be elected earlier.
-  const bool has_caught_up =
-      following() && following()->is_reconciled() && assignment.isr.contains(state_.self) &&
-      (assignment.leader != state_.self || !before.eligible_leaders.contains(state_.self));
+  if (state_.unverified_end && following() && following()->was_accepted()) {
+    state_.unverified_end->NoteFollowed();
+  }
+  const bool has_caught_up = following() && following()->HasCaughtUp(state_, before);
   // With `cache`, a crash may lose committed records, and costs the replica its eligibility.
   if (has_caught_up || !assignment.flush) state_.unverified_end.reset();
   const bool is_replica = assignment.replicas.contains(state_.self);
@@ -85,6 +89,9 @@ void Replica::Cut(const Positions& positions, Instant now) {
   CHECK(is_cutting());
   state_.now = now;
   state_.positions = positions;
+  if (state_.unverified_end && positions.end < state_.high_watermark) {
+    state_.unverified_end->NoteTruncated(positions.end);
+  }
   state_.high_watermark = std::clamp(state_.high_watermark, positions.start, positions.end);
   if (following()) return following()->FollowAnew(state_);
   role_ = Offline{};
@@ -119,9 +126,9 @@ Instant Replica::NextDeadline() const {
   return Instant::Never();
 }
 
-bool Replica::YieldsTo(const FollowRequest& request, Instant now) {
+bool Replica::YieldsTo(const FollowRequest& request, Instant now, Offset corrupt_from) {
   state_.now = now;
-  return leads() && leading()->YieldsTo(state_, request);
+  return leads() && leading()->YieldsTo(state_, request, corrupt_from);
 }
 
 FollowAnswer Replica::FollowerFollows(const FollowRequest& request, const LeaderEpochs& epochs,
@@ -204,22 +211,19 @@ void Replica::LeaderRefuses(LeaderEpoch epoch, int64_t follow_id, ErrorCode code
 }
 
 bool Replica::serves() const {
-  const std::optional<UnverifiedEnd>& unverified = state_.unverified_end;
-  return leads() && !(unverified && unverified->IsSuspended(state_.assignment));
-}
-
-bool Replica::is_loss_in_doubt() const {
-  return state_.unverified_end && state_.unverified_end->has_strong_evidence();
+  return leads() && (is_sure() || PLANTED_BUG("unsure: the leader appends")) &&
+         leading()->Successor(state_) == kNoNode;
 }
 
 std::optional<SuspectedLoss> Replica::suspected_loss() const {
-  return is_loss_in_doubt() ? SuspectedLoss{state_.positions.end} : state_.given_up;
+  const bool waits =
+      leads() && state_.unverified_end && state_.unverified_end->IsWaitLong(state_.now);
+  return waits ? SuspectedLoss{state_.positions.end} : state_.given_up;
 }
 
 Offset Replica::high_watermark_to_save() const {
-  const std::optional<UnverifiedEnd>& unverified = state_.unverified_end;
-  const Offset saved = unverified ? unverified->saved_high_watermark() : Offset(0);
-  return is_loss_in_doubt() && saved > state_.positions.end ? saved : state_.high_watermark;
+  const Offset saved = is_sure() ? Offset(0) : state_.unverified_end->saved_high_watermark();
+  return saved > state_.positions.end ? saved : state_.high_watermark;
 }
 
 bool Replica::is_cutting() const {
@@ -232,7 +236,7 @@ bool Replica::MayShow() const {
 }
 
 bool Replica::SharesLeadersLog() const {
-  return leads() || (following() && following()->is_reconciled());
+  return (leads() && is_sure()) || (following() && following()->is_reconciled());
 }
 
 bool Replica::KnowsHighWatermark() const {

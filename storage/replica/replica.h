@@ -28,9 +28,9 @@ class Replica {
  public:
   // At `now`, later than that of any earlier Replica of this partition in this process: what
   // answers a Follow of theirs is then known as such. `known_high_watermark` is what an earlier
-  // process had: a lower bound, as far as the log still goes.
+  // process had: a lower bound, as far as the log still goes. `is_end_unverified` is the log's.
   Replica(NodeId self, ReplicaConfig config, Positions positions, Instant now,
-          Offset known_high_watermark = Offset(0), LostTail tail = {});
+          Offset known_high_watermark = Offset(0), bool is_end_unverified = false);
 
   // The partition's record, or the registration of one of its nodes, has changed. A record older
   // than the present one is ignored.
@@ -45,9 +45,9 @@ class Replica {
   // The cut that was asked for is done.
   void Cut(const Positions& positions, Instant now);
 
-  // As leader, before FollowerFollows. True if the follower may have committed records that this
-  // log has lost, and must not be told to truncate them.
-  bool YieldsTo(const FollowRequest& request, Instant now);
+  // As leader, before FollowerFollows. True if the follower may lead instead, and must not be told
+  // to truncate. `corrupt_from` starts the log's first corrupt range from the high watermark on.
+  bool YieldsTo(const FollowRequest& request, Instant now, Offset corrupt_from = Offset::Max());
   // As leader. `epochs` are the local log's.
   FollowAnswer FollowerFollows(const FollowRequest& request, const LeaderEpochs& epochs,
                                Instant now);
@@ -83,12 +83,12 @@ class Replica {
   std::vector<Effect> TakeEffects() { return std::exchange(state_.effects, {}); }
 
   bool leads() const { return leading() != nullptr; }
-  // It leads, and neither waits for other replicas nor gives way to a longer log.
+  // It leads, and neither waits for other replicas nor gives way to one.
   bool serves() const;
   std::optional<SuspectedLoss> suspected_loss() const;
-  // The log probably lacks acknowledged records, which another replica may still supply.
-  bool is_loss_in_doubt() const;
-  // While a loss is in doubt, the next process must find the same evidence.
+  // False while its log may lack committed records that another replica has.
+  bool is_sure() const { return state_.is_sure(); }
+  // While it is unsure, the next process must find the same evidence.
   Offset high_watermark_to_save() const;
   // The role waits for a cut of the local log.
   bool is_cutting() const;
@@ -120,7 +120,7 @@ class Replica {
   // As leader: the logs of all replicas are compacted up to there, its own up to `own`. One that
   // was not heard of in this leader epoch may not be at all.
   Offset CleanEverywhere(Offset own) const;
-  // The local log is the leader's, or is known to be the front of it.
+  // The local log is that of a leader that is sure, or is known to be the front of it.
   bool SharesLeadersLog() const;
   Offset high_watermark() const { return state_.high_watermark; }
   // As leader: its high watermark has reached all that an earlier leader may have shown. Until then

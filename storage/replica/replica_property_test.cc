@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Three replicas, a dumb controller and a world that crashes, cuts and delays, from a seed: what
-// was once below a high watermark stays, and in the end all agree.
+// was once below a high watermark stays, and in the end all agree. One replica at a time also loses
+// its last synced records in a crash.
+#include <gtest/gtest-spi.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -8,6 +10,7 @@
 #include <random>
 #include <sstream>
 
+#include "common/base/planted_bug.h"
 #include "storage/replica/replica.h"
 
 namespace weir::replica {
@@ -70,11 +73,14 @@ struct Node {
   // The stream that it opened, by leader.
   std::map<int, Stream> streams;
   std::deque<AskIsr> asks;
+  std::deque<Resign> resignations;
+  Offset saved_high_watermark;
 };
 
 class World {
  public:
-  World(uint64_t seed, bool flush) : chance_(seed), flush_(flush) {
+  World(uint64_t seed, bool flush, const testing::TestPartResultArray* failures = nullptr)
+      : chance_(seed), flush_(flush), failures_(failures) {
     record_.leader = NodeId(0);
     record_.leader_epoch = LeaderEpoch(0);
     record_.partition_epoch = PartitionEpoch(0);
@@ -84,11 +90,11 @@ class World {
       record_.replicas[NodeId(n)] = {NodeEpoch(++last_node_epoch_), true};
       record_.isr.insert(NodeId(n));
     }
-    for (int n = 0; n < kNodes; ++n) Start(n);
+    for (int n = 0; n < kNodes; ++n) Start(n, /*has_crashed=*/false);
   }
 
   void Run(int steps) {
-    for (int i = 0; i < steps && !testing::Test::HasFailure(); ++i) {
+    for (int i = 0; i < steps && !HasFailed(); ++i) {
       now_.ns += static_cast<int64_t>(Upto(200)) * 1'000'000;
       Step(static_cast<int>(Upto(100)), static_cast<int>(Upto(kNodes)));
     }
@@ -96,7 +102,7 @@ class World {
 
   // Nothing fails any more: all that is under way arrives.
   void Settle() {
-    for (int i = 0; i < 3000 && !testing::Test::HasFailure(); ++i) {
+    for (int i = 0; i < 3000 && !HasFailed(); ++i) {
       now_.ns += 50'000'000;
       for (int n = 0; n < kNodes; ++n) {
         if (!nodes_[n].is_up) Restart(n);
@@ -119,8 +125,10 @@ class World {
   size_t committed() const { return committed_.size(); }
   int elections() const { return record_.leader_epoch.value(); }
   int cuts() const { return cuts_; }
+  int resignations() const { return resignations_; }
 
  private:
+  bool HasFailed() const { return failures_ ? failures_->size() > 0 : testing::Test::HasFailure(); }
   uint64_t Upto(uint64_t n) { return chance_() % n; }
 
   void Step(int what, int n) {
@@ -151,16 +159,17 @@ class World {
     return epochs;
   }
 
-  void Start(int n) {
+  void Start(int n, bool has_crashed) {
     Node& node = nodes_[n];
     node.is_up = true;
-    node.replica.emplace(NodeId(n), ReplicaConfig{}, PositionsOf(node), now_);
+    node.replica.emplace(NodeId(n), ReplicaConfig{}, PositionsOf(node), now_,
+                         node.saved_high_watermark, has_crashed);
     node.metadata = {record_};
   }
 
   void Append(int n) {
     Node& node = nodes_[n];
-    if (!node.is_up || !node.replica->leads()) return;
+    if (!node.is_up || !node.replica->serves()) return;
     const int epoch = node.replica->assignment().leader_epoch.value();
     for (uint64_t i = 0; i <= Upto(3); ++i) node.log.push_back({epoch, ++last_value_});
     Moved(n);
@@ -186,11 +195,16 @@ class World {
     if (!node.is_up || node.metadata.empty()) return;
     node.replica->Apply(node.metadata.front(), now_);
     node.metadata.pop_front();
-    // Whoever leads in another epoch, or not at all, feeds nobody of the epoch before.
+    CarryOut(n);
+  }
+
+  // Whoever serves in another epoch, or not at all, feeds nobody of the epoch before.
+  void StopFeeds(int n) {
+    const Node& node = nodes_[n];
     for (Node& other : nodes_) {
       auto stream = other.streams.find(n);
       if (stream == other.streams.end() || !stream->second.feed) continue;
-      if (node.replica->leads() &&
+      if (node.replica->serves() &&
           node.replica->assignment().leader_epoch == stream->second.feed->epoch) {
         continue;
       }
@@ -198,7 +212,6 @@ class World {
       stream->second.down.push_back(
           {feed.epoch, feed.follow_id, Refused{ErrorCode::kNotLeaderOrFollower}});
     }
-    CarryOut(n);
   }
 
   void Tick(int n) {
@@ -214,6 +227,9 @@ class World {
         std::visit([&](const auto& e) { Do(n, e); }, effect);
       }
     }
+    StopFeeds(n);
+    if (lossy_ == n && node.replica->is_sure()) lossy_.reset();
+    if (Upto(50) == 0) node.saved_high_watermark = node.replica->high_watermark_to_save();
     const int64_t high = node.replica->high_watermark().value();
     CheckCommitted(node, high);
   }
@@ -229,14 +245,21 @@ class World {
 
   void Do(int, const RaiseHighWatermark&) {}
   void Do(int n, const AskIsr& ask) { nodes_[n].asks.push_back(ask); }
-  void Do(int, const Resign&) { FAIL() << "no leader here compares logs"; }
+  void Do(int n, const Resign& resign) { nodes_[n].resignations.push_back(resign); }
   void Do(int n, const Connect& effect) {
     nodes_[n].streams[effect.leader.value()] = {};
     nodes_[n].replica->StreamOpened(now_);
   }
   void Do(int n, const Disconnect& effect) { EndStream(n, effect.leader.value()); }
   void Do(int n, const FollowFrom& effect) {
-    nodes_[n].streams[effect.leader.value()].up.push_back(Follow{effect.follow_id, effect.request});
+    Node& node = nodes_[n];
+    FollowRequest request = effect.request;
+    request.is_unsure = !node.replica->is_sure();
+    if (const auto previous = EpochsOf(node).EndOf(request.last_epoch - 1, request.offset)) {
+      request.previous_epoch = previous->epoch;
+      request.previous_epoch_end = previous->end;
+    }
+    node.streams[effect.leader.value()].up.push_back(Follow{effect.follow_id, request});
   }
   void Do(int n, const Acknowledge& effect) {
     nodes_[n].streams[effect.leader.value()].up.push_back(
@@ -297,8 +320,10 @@ class World {
       const Follow& follow = std::get<Follow>(up);
       const LeaderEpoch epoch = follow.request.leader_epoch;
       stream.feed.reset();
-      const FollowAnswer answer =
-          node.replica->FollowerFollows(follow.request, EpochsOf(node), now_);
+      FollowAnswer answer = Refused{ErrorCode::kNotLeaderOrFollower};
+      if (!node.replica->YieldsTo(follow.request, now_) && node.replica->serves()) {
+        answer = node.replica->FollowerFollows(follow.request, EpochsOf(node), now_);
+      }
       if (auto* diverging = std::get_if<Diverging>(&answer)) {
         stream.down.push_back({epoch, follow.follow_id, *diverging});
       } else if (auto* refused = std::get_if<Refused>(&answer)) {
@@ -351,11 +376,16 @@ class World {
     node.is_up = false;
     // What is not on stable storage may go; without `flush`, only what is not written yet.
     const int64_t safe = flush_ ? node.durable : node.written;
-    const auto left =
+    auto left =
         safe + static_cast<int64_t>(Upto(static_cast<uint64_t>(std::ssize(node.log) - safe) + 1));
+    if (flush_ && lossy_.value_or(n) == n && Upto(2) == 0) {
+      lossy_ = n;
+      left -= std::min(left, static_cast<int64_t>(Upto(30)));
+    }
     node.log.resize(static_cast<size_t>(left));
     node.written = node.durable = left;
     node.asks.clear();
+    node.resignations.clear();
     BreakStreams(n);
     node.streams.clear();
     for (int other = 0; other < kNodes; ++other) {
@@ -366,7 +396,7 @@ class World {
   void Restart(int n) {
     Fence(n);
     record_.replicas[NodeId(n)].epoch = NodeEpoch(++last_node_epoch_);
-    Start(n);
+    Start(n, /*has_crashed=*/true);
     Publish();
   }
 
@@ -384,14 +414,41 @@ class World {
     for (NodeId node : record_.isr) {
       if (record_.replicas[node].active) record_.leader = node;
     }
+    for (NodeId node : record_.eligible_leaders) {
+      if (!record_.isr.empty() || !record_.replicas[node].active) continue;
+      record_.leader = node;
+      SetIsr({node});
+      break;
+    }
     record_.leader_epoch = record_.leader_epoch + 1;
+  }
+
+  void SetIsr(std::set<NodeId> isr) {
+    record_.eligible_leaders.merge(std::exchange(record_.isr, std::move(isr)));
+    for (NodeId node : record_.isr) record_.eligible_leaders.erase(node);
+    if (!record_.IsUnderMinIsr()) record_.eligible_leaders.clear();
+  }
+
+  void RemoveFromIsr(int n) {
+    std::set<NodeId> isr = record_.isr;
+    isr.erase(NodeId(n));
+    SetIsr(std::move(isr));
+  }
+
+  void Relieve(int n, const Resign& resign) {
+    if (resign.leader_epoch != record_.leader_epoch || record_.isr.size() < 2) return;
+    ++resignations_;
+    RemoveFromIsr(n);
+    record_.leader = kNoNode;
+    Elect();
+    Publish();
   }
 
   void Fence(int n) {
     Member& member = record_.replicas[NodeId(n)];
     if (!member.active) return;
     member.active = false;
-    if (record_.isr.size() > 1) record_.isr.erase(NodeId(n));
+    RemoveFromIsr(n);
     Elect();
     Publish();
   }
@@ -406,6 +463,7 @@ class World {
 
   void Decide(int n) {
     Node& node = nodes_[n];
+    for (const Resign& resign : std::exchange(node.resignations, {})) Relieve(n, resign);
     if (node.asks.empty() || !node.is_up) return;
     const AskIsr ask = node.asks.front();
     node.asks.pop_front();
@@ -423,19 +481,25 @@ class World {
       node.replica->IsrRefused(ask.partition_epoch, *refused, now_);
       return CarryOut(n);
     }
-    record_.isr.clear();
-    for (auto [id, epoch] : ask.isr) record_.isr.insert(id);
+    std::set<NodeId> isr;
+    for (auto [id, epoch] : ask.isr) isr.insert(id);
+    SetIsr(std::move(isr));
     Publish();
   }
 
   std::mt19937_64 chance_;
   const bool flush_;
+  // Null unless failures are expected.
+  const testing::TestPartResultArray* const failures_;
   Instant now_{1'000'000'000};
   Node nodes_[kNodes];
   Assignment record_;
   int64_t last_node_epoch_ = 0;
   int last_value_ = 0;
   int cuts_ = 0;
+  int resignations_ = 0;
+  // It has lost synced records, and has not been sure since.
+  std::optional<int> lossy_;
   std::vector<Record> committed_;
 };
 
@@ -443,6 +507,7 @@ TEST(ReplicaProperty, WhatWasShownStaysAndAllAgreeInTheEnd) {
   size_t committed = 0;
   int elections = 0;
   int cuts = 0;
+  int resignations = 0;
   for (uint64_t seed = 1; seed <= 400; ++seed) {
     SCOPED_TRACE(testing::Message() << "seed " << seed);
     World world(seed, seed % 4 != 0);
@@ -453,11 +518,28 @@ TEST(ReplicaProperty, WhatWasShownStaysAndAllAgreeInTheEnd) {
     committed += world.committed();
     elections += world.elections();
     cuts += world.cuts();
+    resignations += world.resignations();
   }
   // The world was neither idle nor kind.
   EXPECT_GT(committed, 10'000u);
   EXPECT_GT(elections, 2000);
   EXPECT_GT(cuts, 100);
+  EXPECT_GT(resignations, 50);
+}
+
+TEST(ReplicaProperty, FindsALeaderThatTrustsItsEnd) {
+  if (!kHasPlantedBugs) GTEST_SKIP();
+  for (const char* bug :
+       {"unsure: a crash is no reason to compare", "unsure: no eligible replica is awaited"}) {
+    testing::TestPartResultArray failures;
+    planted_bug = bug;
+    for (uint64_t seed = 1; seed <= 2000 && failures.size() == 0; ++seed) {
+      const testing::ScopedFakeTestPartResultReporter reporter(&failures);
+      World(seed, /*flush=*/true, &failures).Run(2000);
+    }
+    planted_bug = {};
+    EXPECT_GT(failures.size(), 0) << bug;
+  }
 }
 
 }  // namespace

@@ -49,6 +49,7 @@ struct ReplicaState {
   std::optional<UnverifiedEnd> unverified_end = {};
   std::optional<SuspectedLoss> given_up = {};
 
+  bool is_sure() const { return !unverified_end || unverified_end->is_sure(); }
   // One past what is safe on this replica alone, as the topic's durability counts.
   Offset counted() const { return assignment.Counted(positions.written, positions.durable); }
   void RaiseTo(Offset to) {

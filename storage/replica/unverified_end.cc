@@ -3,130 +3,153 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
+#include <tuple>
+#include <utility>
+
+#include "common/base/planted_bug.h"
 
 namespace weir::replica {
 namespace {
 
-// A replica on an active node follows within moments, unless its own log or disk has failed.
-constexpr Duration kOnlineAwaited = std::chrono::seconds(10);
+// A replica on an active node follows, and adopts a log start offset, within moments, unless its
+// own log or disk has failed.
+constexpr Duration kActiveAwaited = std::chrono::seconds(10);
 
-// A follower whose disk fails or hangs never adopts the leader's log start offset.
-constexpr Duration kStartAwaited = std::chrono::seconds(10);
+// Nodes that start together open their logs at different speeds. It is shorter than the time after
+// which a partition is reported as stalled, which would not say why.
+constexpr Duration kWaitReportedAfter = std::chrono::seconds(4);
 
-// The log start offset of a tiered partition is in the metadata.
-bool HasDeletedRecords(const FollowRequest& follower, const Assignment& record,
-                       const Positions& log) {
-  return follower.start < log.start && !record.remote;
-}
-
-// A follower with an older last epoch has only records that a later leader has replaced.
-bool IsLonger(const FollowRequest& follower, const Positions& log) {
-  return follower.offset > log.end && follower.last_epoch >= log.last_epoch &&
-         follower.last_epoch != kNoLeaderEpoch;
-}
-
-// A later last epoch alone does not prove that the follower has all of the log.
-bool Continues(const FollowRequest& follower, const Positions& log, LeaderEpoch lost_epoch) {
-  const auto is_own = [&](LeaderEpoch epoch) {
-    return epoch == log.last_epoch || epoch == lost_epoch;
-  };
-  return is_own(follower.last_epoch) || log.start == log.end ||
-         (is_own(follower.previous_epoch) && follower.previous_epoch_end >= log.end);
-}
-
-bool IsElectable(const Assignment& record, NodeId node) {
-  return record.isr.contains(node) || record.eligible_leaders.contains(node);
+// A later epoch has replaced the records of an earlier one, however many those are.
+bool HasMore(const FollowRequest& follower, const Positions& log) {
+  if (follower.last_epoch == kNoLeaderEpoch || follower.offset <= log.start) return false;
+  if (PLANTED_BUG("unsure: logs are compared by offset alone")) return follower.offset > log.end;
+  return std::pair(follower.last_epoch, follower.offset) > std::pair(log.last_epoch, log.end);
 }
 
 }  // namespace
 
 void UnverifiedEnd::Lead(const Assignment& record, Instant now) {
-  if (leader_epoch_ != record.leader_epoch) {
-    // No other leader can have changed the followers' logs between two consecutive epochs.
-    if (leader_epoch_ + 1 != record.leader_epoch) compared_.clear();
-    leader_epoch_ = record.leader_epoch;
-    online_awaited_until_ = now + kOnlineAwaited;
+  // No other leader can have changed the followers' logs between two consecutive epochs.
+  if (record.leader_epoch > leader_epoch_ + 1) {
+    heard_.clear();
+    eligible_.clear();
+    forgotten_eligible_.clear();
   }
-  std::erase_if(compared_, [&](const auto& each) {
+  if (std::exchange(leader_epoch_, record.leader_epoch) != record.leader_epoch) elected_at_ = now;
+  if (std::exchange(min_isr_, record.min_isr) != record.min_isr)
+    forgotten_eligible_.merge(eligible_);
+  if (is_sure_ || !record.IsUnderMinIsr()) forgotten_eligible_.clear();
+  if (PLANTED_BUG("unsure: any new minimum ends the wait")) forgotten_eligible_.clear();
+  eligible_ = record.eligible_leaders;
+  std::erase_if(heard_, [&](const auto& each) {
     const auto member = record.replicas.find(each.first);
-    return member == record.replicas.end() || member->second.epoch != each.second.node_epoch;
+    return member == record.replicas.end() ||
+           member->second.epoch != each.second.request.node_epoch;
   });
 }
 
-UnverifiedEnd::Comparison UnverifiedEnd::Compare(const Assignment& record, const Positions& log,
-                                                 const FollowRequest& follower, Instant now) {
-  // The follower may have lost the same records.
-  const bool has_all_committed = IsElectable(record, follower.node) && !follower.is_loss_in_doubt &&
-                                 follower.offset >= saved_high_watermark_;
-  if (has_all_committed && !IsLonger(follower, log)) return Comparison::kConfirmed;
-  Compared compared{follower.node_epoch, std::nullopt, has_all_committed};
-  if (CanReplace(record, log, follower)) compared.end = {follower.last_epoch, follower.offset};
-  if (compared.end && HasDeletedRecords(follower, record, log)) {
-    const auto known = compared_.find(follower.node);
-    const bool is_repeated = known != compared_.end() && known->second.end;
-    compared.start_awaited_until =
-        is_repeated ? known->second.start_awaited_until : now + kStartAwaited;
-  }
-  if (follower.node_epoch == record.replicas.at(follower.node).epoch) {
-    compared_[follower.node] = compared;
-  }
-  return compared.end ? Comparison::kLonger : Comparison::kInconclusive;
+void UnverifiedEnd::Hear(const Assignment& record, const FollowRequest& follower, Instant now) {
+  if (follower.node_epoch != record.replicas.at(follower.node).epoch) return;
+  heard_.try_emplace(follower.node, Heard{follower, now}).first->second.request = follower;
 }
 
-bool UnverifiedEnd::CanReplace(const Assignment& record, const Positions& log,
+bool UnverifiedEnd::IsConfirmedBy(const Assignment& record, const Positions& log,
+                                  const FollowRequest& follower) const {
+  if (follower.is_unsure && !PLANTED_BUG("unsure: an unsure follower confirms")) return false;
+  return IsEligible(record, follower.node) && follower.offset >= saved_high_watermark_ &&
+         !MayReplace(record, log, follower);
+}
+
+bool UnverifiedEnd::MayReplace(const Assignment& record, const Positions& log,
                                const FollowRequest& follower) const {
-  // A leader whose additional batches are corrupt could neither repair nor commit them.
-  if (!IsLonger(follower, log) || follower.corrupt_end > log.end) return false;
-  if (IsElectable(record, follower.node)) return true;
-  return tail_.evidence != LossEvidence::kNone && follower.last_epoch >= tail_.epoch &&
-         Continues(follower, log, tail_.epoch);
-}
-
-NodeId UnverifiedEnd::Successor(const Assignment& record) const {
-  NodeId longest = kNoNode;
-  std::optional<LogEnd> end;
-  for (const auto& [node, follower] : compared_) {
-    // Any other follower may have only some of the lost records.
-    if (has_strong_evidence() && !follower.has_all_committed) continue;
-    if (!record.replicas.at(node).active || follower.end <= end) continue;
-    longest = node;
-    end = follower.end;
+  if (!HasMore(follower, log) || follower.last_epoch > record.leader_epoch) return false;
+  // A successor with corrupt batches passes on those before them, and may then give way in turn.
+  // That happens once, or leadership would go back and forth.
+  const bool is_corrupt = follower.corrupt_end > log.end;
+  if (is_corrupt && (is_sure_ || has_followed_) && !PLANTED_BUG("unsure: leadership bounces")) {
+    return false;
   }
-  return longest;
+  return IsEligible(record, follower.node) || (!is_sure_ && Continues(log, follower));
 }
 
-void UnverifiedEnd::TrackSuccessor(const Assignment& record) {
-  const NodeId last = unready_successor_;
-  if (last != kNoNode && !(compared_.contains(last) && record.replicas.at(last).active)) {
-    tail_.evidence = LossEvidence::kStrong;
+// A later last epoch alone does not prove that the follower has all of the log.
+bool UnverifiedEnd::Continues(const Positions& log, const FollowRequest& follower) const {
+  if (PLANTED_BUG("unsure: a divergent log takes over")) return true;
+  // Without an epoch, nothing shows whether the follower diverged in what has been deleted here.
+  if (log.last_epoch == kNoLeaderEpoch) {
+    return log.end == Offset(0) || log.end < saved_high_watermark_;
   }
-  const NodeId next = Successor(record);
-  const bool is_unready = next != kNoNode && compared_.at(next).start_awaited_until != Instant();
-  unready_successor_ = is_unready ? next : kNoNode;
+  return follower.last_epoch == log.last_epoch ||
+         (follower.previous_epoch == log.last_epoch && follower.previous_epoch_end >= log.end);
 }
 
-bool UnverifiedEnd::GiveUpIfDue(const Assignment& record, Instant now) {
-  if (!has_strong_evidence() || Successor(record) != kNoNode) return false;
-  // Below its minimum the partition takes no acks=all anyway, so it also waits for offline nodes.
-  const auto is_awaited = [&](const auto& each) {
-    const auto& [node, member] = each;
-    if (node == record.leader) return false;
-    const auto known = compared_.find(node);
-    const bool is_compared = known != compared_.end() && (member.active || !known->second.end);
-    return !is_compared &&
-           (record.IsUnderMinIsr() || (member.active && now < online_awaited_until_));
+bool UnverifiedEnd::MustWait(const Assignment& record, const Positions& log, Instant now) const {
+  if (is_sure_) return false;
+  bool is_eligible_missing = false;
+  bool is_one_complete = false;
+  for (const auto& [node, member] : record.replicas) {
+    if (node == record.leader) continue;
+    const bool is_eligible = IsEligible(record, node);
+    const bool is_in_time = now < elected_at_ + kActiveAwaited;
+    const auto heard = heard_.find(node);
+    if (heard == heard_.end()) {
+      if (member.active && is_in_time && !PLANTED_BUG("unsure: active nodes are not awaited")) {
+        return true;
+      }
+      is_eligible_missing = is_eligible_missing || is_eligible;
+      continue;
+    }
+    const FollowRequest& follower = heard->second.request;
+    // A node follows before it is active, but cannot lead yet.
+    if (!member.active && MayReplace(record, log, follower) && (is_eligible || is_in_time)) {
+      return true;
+    }
+    is_one_complete = is_one_complete || (is_eligible && follower.offset >= saved_high_watermark_);
+  }
+  if (PLANTED_BUG("unsure: no eligible replica is awaited")) return false;
+  return is_eligible_missing && !is_one_complete;
+}
+
+// A log that is not eligible may have a later epoch than one that is, and yet lack committed
+// records. If it does continue the eligible one, an unsure successor gives way to it in turn.
+const FollowRequest* UnverifiedEnd::Best(const Assignment& record, const Positions& log) const {
+  const auto rank = [&](const FollowRequest& follower) {
+    const bool is_eligible =
+        IsEligible(record, follower.node) && !PLANTED_BUG("unsure: the latest epoch always wins");
+    return std::tuple(follower.offset >= saved_high_watermark_, is_eligible, follower.last_epoch,
+                      follower.offset);
   };
-  if (std::ranges::any_of(record.replicas, is_awaited)) return false;
-  tail_.evidence = LossEvidence::kWeak;
-  return true;
+  const FollowRequest* best = nullptr;
+  for (const auto& [node, heard] : heard_) {
+    if (!record.replicas.at(node).active || !MayReplace(record, log, heard.request)) continue;
+    if (best == nullptr || rank(heard.request) > rank(*best)) best = &heard.request;
+  }
+  return best;
+}
+
+// The log start offset of a tiered partition is in the metadata.
+bool UnverifiedEnd::IsReady(const Assignment& record, const Positions& log, NodeId successor,
+                            Instant now) const {
+  const Heard& heard = heard_.at(successor);
+  return heard.request.start >= log.start || record.remote ||
+         now >= heard.first_at + kActiveAwaited;
+}
+
+bool UnverifiedEnd::IsWaitLong(Instant now) const {
+  return !is_sure_ && now >= elected_at_ + kWaitReportedAfter;
 }
 
 Instant UnverifiedEnd::NextDeadline(Instant now) const {
-  const bool is_due = has_strong_evidence() && now < online_awaited_until_;
-  Instant next = is_due ? online_awaited_until_ : Instant::Never();
-  for (const auto& [node, follower] : compared_) {
-    if (now < follower.start_awaited_until) next = std::min(next, follower.start_awaited_until);
+  Instant next = Instant::Never();
+  const auto consider = [&](Instant at) {
+    if (at > now) next = std::min(next, at);
+  };
+  if (!is_sure_) {
+    consider(elected_at_ + kWaitReportedAfter);
+    consider(elected_at_ + kActiveAwaited);
   }
+  for (const Heard& heard : heard_ | std::views::values) consider(heard.first_at + kActiveAwaited);
   return next;
 }
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// A log that has just been opened may have lost committed batches from its end. If its replica is
-// elected before it has caught up, it compares that end with its followers', and gives way to a
-// longer log instead of truncating it. Pure.
+// A log that has just been opened may have lost committed batches from its end without a trace. If
+// its replica is elected before it has caught up, it compares that end with its followers', and
+// gives way to a log that has more instead of truncating it. Pure.
 #pragma once
 
-#include <cstdint>
+#include <algorithm>
 #include <map>
 #include <optional>
-#include <utility>
+#include <set>
 
 #include "common/base/ids.h"
 #include "common/base/time.h"
@@ -17,87 +17,72 @@
 
 namespace weir::replica {
 
-// What the replica itself knows of records that its log lacks.
-enum class LossEvidence : uint8_t {
-  kNone,
-  // An ordinary crash leaves the same traces.
-  kWeak,
-  kStrong,
-};
-
-struct LostTail {
-  LossEvidence evidence = LossEvidence::kNone;
-  // Of the first truncated batch, if that is known.
-  LeaderEpoch epoch = kNoLeaderEpoch;
-};
-
-// Acknowledged records may be missing from this offset on.
+// The leader has waited for other replicas for seconds, or committed records are missing.
 struct SuspectedLoss {
+  // The end of the log that leads.
   Offset from;
-  // When the partition went on without them. Until then, a replica that has them can take over.
+  // When the partition went on without them. Nothing while the leader waits.
   std::optional<Instant> given_up_at = {};
 };
 
 class UnverifiedEnd {
  public:
-  enum class Comparison : uint8_t {
-    // The follower has all committed records, and the leader lacks none of the follower's.
-    kConfirmed,
-    // The follower can replace the leader, and must keep its records.
-    kLonger,
-    kInconclusive,
-  };
+  UnverifiedEnd(bool is_sure, Offset saved_high_watermark)
+      : is_sure_(is_sure), saved_high_watermark_(saved_high_watermark) {}
 
-  UnverifiedEnd(LostTail tail, Offset saved_high_watermark)
-      : tail_(tail), saved_high_watermark_(saved_high_watermark) {}
-
-  bool has_strong_evidence() const { return tail_.evidence == LossEvidence::kStrong; }
+  // A leader that is sure waits for nobody, but still gives way to an eligible log that has more.
+  bool is_sure() const { return is_sure_; }
+  void BecomeSure() { is_sure_ = true; }
   Offset saved_high_watermark() const { return saved_high_watermark_; }
+  // A leader has accepted this replica as its follower.
+  void NoteFollowed() { has_followed_ = true; }
+  // Committed records were truncated on purpose.
+  void NoteTruncated(Offset end) { saved_high_watermark_ = std::min(saved_high_watermark_, end); }
 
   // The rest is for a leader, which passes each new record of its partition here first.
   void Lead(const Assignment& record, Instant now);
-  Comparison Compare(const Assignment& record, const Positions& log, const FollowRequest& follower,
-                     Instant now);
+  void Hear(const Assignment& record, const FollowRequest& follower, Instant now);
   // The follower counts again once it has repeated its request.
-  void Forget(NodeId node) { compared_.erase(node); }
+  void Forget(NodeId node) { heard_.erase(node); }
 
-  // The follower that is to lead instead, or kNoNode.
-  NodeId Successor(const Assignment& record) const;
+  // The follower is known to have every committed record, and has no more than `log`.
+  bool IsConfirmedBy(const Assignment& record, const Positions& log,
+                     const FollowRequest& follower) const;
+  // The follower has more than `log`, and must keep it.
+  bool MayReplace(const Assignment& record, const Positions& log,
+                  const FollowRequest& follower) const;
+  // It is unsure, and has not heard enough replicas to choose.
+  bool MustWait(const Assignment& record, const Positions& log, Instant now) const;
+  // The best follower on an active node that may replace the leader, or null.
+  const FollowRequest* Best(const Assignment& record, const Positions& log) const;
   // A successor first adopts the leader's log start offset, so that deleted records stay deleted.
-  bool IsReady(NodeId successor, Instant now) const {
-    return now >= compared_.at(successor).start_awaited_until;
-  }
-  // If a successor fails while the leader waits for it, its records are evidence of a loss.
-  void TrackSuccessor(const Assignment& record);
-  // It serves nothing meanwhile, because an append would make the logs diverge.
-  bool IsSuspended(const Assignment& record) const {
-    return has_strong_evidence() || Successor(record) != kNoNode;
-  }
-  // Ends the wait, and returns true, if no better replica is to be expected.
-  bool GiveUpIfDue(const Assignment& record, Instant now);
+  bool IsReady(const Assignment& record, const Positions& log, NodeId successor, Instant now) const;
+  bool IsWaitLong(Instant now) const;
   Instant NextDeadline(Instant now) const;
 
  private:
-  // A later epoch has replaced the records of an earlier one, however many those are.
-  using LogEnd = std::pair<LeaderEpoch, Offset>;
-
-  struct Compared {
-    NodeEpoch node_epoch;
-    // Only of a longer log.
-    std::optional<LogEnd> end;
-    bool has_all_committed = false;
-    Instant start_awaited_until = {};
+  struct Heard {
+    FollowRequest request;
+    Instant first_at;
   };
 
-  bool CanReplace(const Assignment& record, const Positions& log,
-                  const FollowRequest& follower) const;
+  bool IsEligible(const Assignment& record, NodeId node) const {
+    return record.IsElectable(node) || forgotten_eligible_.contains(node);
+  }
+  bool Continues(const Positions& log, const FollowRequest& follower) const;
 
-  LostTail tail_;
+  bool is_sure_;
   Offset saved_high_watermark_;
+  bool has_followed_ = false;
+  Instant elected_at_;
+  // Of the last record in which this replica led.
   LeaderEpoch leader_epoch_ = kNoLeaderEpoch;
-  Instant online_awaited_until_;
-  NodeId unready_successor_ = kNoNode;
-  std::map<NodeId, Compared> compared_;
+  int min_isr_ = 0;
+  std::set<NodeId> eligible_;
+  // The controller forgets eligible replicas at any change of min.insync.replicas. They still have
+  // every committed record, because an unsure leader commits nothing.
+  std::set<NodeId> forgotten_eligible_;
+  std::map<NodeId, Heard> heard_;
 };
 
 }  // namespace weir::replica

@@ -55,10 +55,7 @@ void AddDamagedReplicas(const partition::Healer& healer, HealthReport& report) {
 void AddSuspectedLosses(const HealthReporter::Sources& sources, Instant now, HealthReport& report) {
   constexpr Duration kGivenUpReportedFor = std::chrono::hours(24);
   for (const auto& [id, loss] : sources.partitions.SuspectedLosses()) {
-    // A follower copies what it lacks.
-    const metadata::Partition* record = sources.catalog.image().partitions.Find(id);
-    const bool leads = record != nullptr && record->leader == sources.node;
-    if (loss.given_up_at ? now - *loss.given_up_at >= kGivenUpReportedFor : !leads) continue;
+    if (loss.given_up_at && now - *loss.given_up_at >= kGivenUpReportedFor) continue;
     HealthReport::SuspectedLoss* out = report.add_suspected_losses();
     partition::PutId(id, out);
     out->set_start_offset(loss.from.value());

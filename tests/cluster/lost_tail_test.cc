@@ -5,15 +5,13 @@
 
 #include <chrono>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "common/records/batch.h"
 #include "storage/broker/directories/high_watermarks.h"
-#include "storage/log/corrupt_tail_marker.h"
 #include "storage/storage_node.h"
 #include "tests/checker/replicas.h"
 #include "tests/cluster/cluster_fixture.h"
+#include "tests/sim/file_tree.h"
 
 namespace weir::cluster {
 namespace {
@@ -25,10 +23,6 @@ using testing::Not;
 
 class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t> {
  protected:
-  // Recovery truncates the last batch in both cases, but only a corrupt magic rules out a crash.
-  static constexpr size_t kOffsetByte = 7;
-  static constexpr size_t kMagicByte = records::kStampedBytes;
-
   LostTail() : ClusterTest(GetParam(), {}) {}
 
   void SetUp() override {
@@ -39,10 +33,8 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
     eligible_ = replicas[1].node;
     third_ = replicas[2].node;
     Write();
-    Write();
   }
 
-  // The batch is too large for the journal.
   void Write() {
     written_.emplace_back(150'000, next_letter_++);
     Send("orders", {written_.back()});
@@ -57,36 +49,25 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
     cluster_.Restart(NameOf(node));
     cluster_.world().RunFor(run_for);
   }
-  void KillAll(bool does_third_lag) {
-    Kill(third_);
-    if (does_third_lag) Write();
+  // The leader's disk loses its last batch, and with `is_traceless` all that could show it.
+  void LoseLastBatch(bool does_third_lag, bool is_traceless = true) {
+    if (does_third_lag) Kill(third_);
+    cluster_.world().RunFor(seconds(6));
+    const sim::FileTree before = LeadersDisk().Copy();
+    Write();
+    if (!does_third_lag) Kill(third_);
     Kill(eligible_);
     Kill(leader_);
+    // With its old marks, the directory would be taken for an older copy, and would not lead.
+    Keep("marks", before);
+    if (!is_traceless) Keep(broker::kHighWatermarksFile, before);
+    LeadersDisk().PutBack(before);
   }
-
-  std::string LeadersSegment() {
-    for (const std::string& file : LeadersDisk().Files()) {
-      if (file.ends_with(".log")) return file;
-    }
-    return "";
+  void Keep(const std::string& path, const sim::FileTree& in) {
+    sim::Content& content = in.Find(path)->content;
+    content.Truncate(0);
+    content.Write(0, LeadersDisk().Contents(path));
   }
-  void CorruptLastBatch(size_t byte) {
-    const size_t size = LeadersDisk().Contents(LeadersSegment()).size();
-    LeadersDisk().CorruptByte(LeadersSegment(), size - (size / written_.size()) + byte);
-  }
-  void DeleteFirstBatchAndLoseLast(size_t corrupt_byte) {
-    Kill(third_);
-    Kill(eligible_);
-    bool is_deleted = false;
-    LeadersReplica().DeleteRecords(Offset(1), kPatience,
-                                   [&](const auto& answer) { is_deleted = answer.has_value(); });
-    ASSERT_TRUE(cluster_.world().RunUntil([&] { return is_deleted; }, kPatience));
-    Kill(leader_);
-    CorruptLastBatch(corrupt_byte);
-    written_.erase(written_.begin());
-  }
-  // As if the node had crashed right after the acknowledgement.
-  void LoseSavedHighWatermark() { LeadersDisk().CorruptByte(broker::kHighWatermarksFile, 0); }
   sim::SimDisk& LeadersDisk() { return cluster_.world().process(NameOf(leader_)).disk(); }
 
   partition::Partition& LeadersReplica() {
@@ -104,21 +85,18 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
     Write();
     EXPECT_TRUE(Consume("orders") == written_);
   }
-  void ExpectWaitForEligibleReplica() {
-    Start(leader_, seconds(2));
-    cluster_.Kill(NameOf(leader_));
-    Start(leader_, seconds(10));
-    cluster_.Kill(NameOf(leader_));
-    Start(leader_);
-    Start(third_, minutes(3));
-    EXPECT_FALSE(LeaderServes());
-    EXPECT_THAT(Findings(), Contains("leader_lacks_records"));
-    Start(eligible_);
+  void ExpectFullRecovery() {
     ASSERT_TRUE(cluster_.RunUntilHealthy(kPatience)) << cluster_.Ailments();
     ExpectAllRecords();
     EXPECT_THAT(checker::CompareReplicas(cluster_), testing::IsEmpty());
     EXPECT_THAT(Findings(), Not(Contains(testing::HasSubstr("records"))));
-    EXPECT_THAT(LeadersDisk().Files(), Not(Contains(testing::EndsWith(log::kCorruptTailName))));
+  }
+  void ExpectWaitForEligibleReplica() {
+    Start(third_, minutes(3));
+    EXPECT_FALSE(LeaderServes());
+    EXPECT_THAT(Findings(), Contains("leader_lacks_records"));
+    Start(eligible_);
+    ExpectFullRecovery();
   }
 
   NodeId leader_;
@@ -128,43 +106,58 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
   char next_letter_ = 'a';
 };
 
-TEST_P(LostTail, AnEligibleReplicaWithTheBatchTakesOver) {
-  KillAll(/*does_third_lag=*/true);
-  CorruptLastBatch(kOffsetByte);
-  LoseSavedHighWatermark();
-  // After another restart, nothing at all shows that the log was truncated.
+TEST_P(LostTail, TheLeaderWaitsForAnEligibleReplicaWhichTakesOver) {
+  LoseLastBatch(/*does_third_lag=*/true);
+  Start(leader_);
+  ExpectWaitForEligibleReplica();
+}
+
+TEST_P(LostTail, ACleanStopDoesNotMakeTheLeaderSure) {
+  LoseLastBatch(/*does_third_lag=*/true);
   Start(leader_);
   ASSERT_TRUE(cluster_.Stop({NameOf(leader_)}));
   Start(leader_);
-  Start(eligible_);
-  ExpectAllRecords();
+  ExpectWaitForEligibleReplica();
 }
 
-TEST_P(LostTail, AnotherReplicaWithTheBatchTakesOver) {
-  KillAll(/*does_third_lag=*/false);
-  CorruptLastBatch(kOffsetByte);
-  LoseSavedHighWatermark();
+TEST_P(LostTail, NorDoesAStopBeforeTheLogIsOpened) {
+  LoseLastBatch(/*does_third_lag=*/true);
+  ASSERT_TRUE(cluster_.Stop(cluster_.controller_names()));
   Start(leader_);
-  Start(third_);
-  ExpectAllRecords();
-}
-
-TEST_P(LostTail, ACorruptBatchMakesTheLeaderWait) {
-  KillAll(/*does_third_lag=*/true);
-  CorruptLastBatch(kMagicByte);
-  LoseSavedHighWatermark();
+  ASSERT_TRUE(cluster_.Stop({NameOf(leader_)}));
+  for (const std::string& name : cluster_.controller_names()) cluster_.Restart(name);
+  Start(leader_, seconds(20));
   ExpectWaitForEligibleReplica();
 }
 
-TEST_P(LostTail, ASavedHighWatermarkBeyondTheLogMakesTheLeaderWait) {
-  KillAll(/*does_third_lag=*/true);
-  CorruptLastBatch(kOffsetByte);
+TEST_P(LostTail, AnEarlierCleanStopDoesNotHideACrash) {
+  ASSERT_TRUE(cluster_.Stop({NameOf(leader_)}));
+  Start(leader_);
+  ASSERT_TRUE(cluster_.RunUntilHealthy(kPatience)) << cluster_.Ailments();
+  Kill(third_);
+  Kill(eligible_);
+  Kill(leader_);
+  Start(leader_);
   ExpectWaitForEligibleReplica();
 }
 
-TEST_P(LostTail, LoweringTheMinimumEndsTheWait) {
-  KillAll(/*does_third_lag=*/true);
-  CorruptLastBatch(kMagicByte);
+TEST_P(LostTail, ALeaderThatHasStoppedCleanlyWaitsForNobody) {
+  Kill(third_);
+  Kill(eligible_);
+  ASSERT_TRUE(cluster_.Stop({NameOf(leader_)}));
+  Start(leader_);
+  EXPECT_TRUE(LeaderServes());
+}
+
+TEST_P(LostTail, AnOrdinaryCrashOfAllNodesReportsAndDelaysNothing) {
+  for (const NodeId node : {third_, eligible_, leader_}) Kill(node);
+  for (const NodeId node : {third_, eligible_, leader_}) cluster_.Restart(NameOf(node));
+  ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(4))) << cluster_.Ailments();
+  ExpectFullRecovery();
+}
+
+TEST_P(LostTail, LoweringTheMinimumEndsTheWaitAndReportsMissingRecords) {
+  LoseLastBatch(/*does_third_lag=*/true, /*is_traceless=*/false);
   Start(leader_);
   Start(third_);
   ASSERT_FALSE(LeaderServes());
@@ -176,22 +169,21 @@ TEST_P(LostTail, LoweringTheMinimumEndsTheWait) {
 }
 
 TEST_P(LostTail, LoweringTheMinimumKeepsWhatARunningReplicaHas) {
-  KillAll(/*does_third_lag=*/false);
-  CorruptLastBatch(kMagicByte);
+  LoseLastBatch(/*does_third_lag=*/false, /*is_traceless=*/false);
   Start(leader_);
   Start(third_);
   Configure("topics/orders", {{"min.insync.replicas", "1"}});
   ExpectAllRecords();
   cluster_.world().RunFor(seconds(2));
-  EXPECT_THAT(Findings(), Contains("records_may_be_lost"));
+  EXPECT_THAT(Findings(), Not(Contains("records_may_be_lost")));
 }
 
 TEST_P(LostTail, RaisingTheMinimumDoesNotEndTheWait) {
-  KillAll(/*does_third_lag=*/true);
-  CorruptLastBatch(kMagicByte);
+  LoseLastBatch(/*does_third_lag=*/true);
   Start(leader_);
   Start(third_);
   Configure("topics/orders", {{"min.insync.replicas", "3"}});
+  cluster_.world().RunFor(minutes(1));
   EXPECT_FALSE(LeaderServes());
   Start(eligible_);
   ExpectAllRecords();
@@ -199,86 +191,10 @@ TEST_P(LostTail, RaisingTheMinimumDoesNotEndTheWait) {
 
 TEST_P(LostTail, ARunningReplicaTakesOverWithAMinimumOfOne) {
   Configure("topics/orders", {{"min.insync.replicas", "1"}});
-  // The lost batch is the only one of its leader epoch.
-  Kill(leader_);
-  Start(leader_);
-  Write();
-  std::swap(leader_, eligible_);
-  ASSERT_EQ(RecordOf("orders").leader, leader_);
-  KillAll(/*does_third_lag=*/false);
-  CorruptLastBatch(kMagicByte);
+  LoseLastBatch(/*does_third_lag=*/false);
   Start(third_);
   Start(leader_, Duration());
   ExpectAllRecords();
-}
-
-TEST_P(LostTail, TheSuccessorKeepsDeletedRecordsDeleted) {
-  DeleteFirstBatchAndLoseLast(kMagicByte);
-  Start(leader_);
-  Start(eligible_);
-  ExpectAllRecords();
-}
-
-TEST_P(LostTail, TheLeaderResignsOnlyOnceItsSuccessorHasItsLogStartOffset) {
-  DeleteFirstBatchAndLoseLast(kOffsetByte);
-  LoseSavedHighWatermark();
-  Start(leader_);
-  cluster_.Restart(NameOf(eligible_));
-  ASSERT_TRUE(cluster_.world().RunUntil([&] { return !LeaderServes(); }, kPatience));
-  cluster_.world().process(NameOf(eligible_)).Pause();
-  cluster_.world().RunFor(seconds(1));
-  EXPECT_EQ(RecordOf("orders").leader, leader_);
-  cluster_.Kill(NameOf(eligible_));
-  cluster_.world().RunFor(seconds(12));
-  Start(third_);
-  EXPECT_FALSE(LeaderServes());
-  EXPECT_THAT(Findings(), Contains("leader_lacks_records"));
-  Start(eligible_);
-  ExpectAllRecords();
-}
-
-TEST_P(LostTail, ACorruptBatchBehindAJournaledOneMakesTheLeaderWait) {
-  Kill(third_);
-  const std::string segment = LeadersSegment();
-  const size_t small_at = LeadersDisk().Contents(segment).size();
-  written_.emplace_back("small");
-  Send("orders", {written_.back()});
-  const size_t large_at = LeadersDisk().Contents(segment).size();
-  Write();
-  cluster_.Kill(NameOf(eligible_));
-  ASSERT_TRUE(
-      cluster_.world().RunUntil([&] { return RecordOf("orders").isr.size() == 1; }, kPatience));
-  cluster_.Kill(NameOf(leader_));
-  for (const size_t at : {small_at, large_at}) LeadersDisk().CorruptByte(segment, at + kMagicByte);
-  LoseSavedHighWatermark();
-  ExpectWaitForEligibleReplica();
-}
-
-TEST_P(LostTail, CorruptionThatBeginsBeforeTheJournalMakesTheLeaderWait) {
-  Kill(third_);
-  const std::string segment = LeadersSegment();
-  const size_t begin = LeadersDisk().Contents(segment).size();
-  Write();
-  written_.emplace_back("small");
-  Send("orders", {written_.back()});
-  const size_t end = LeadersDisk().Contents(segment).size() + records::kHeaderBytes;
-  Write();
-  Kill(eligible_);
-  Kill(leader_);
-  for (size_t at = begin; at < end; ++at) LeadersDisk().CorruptByte(segment, at);
-  LoseSavedHighWatermark();
-  Start(leader_);
-  EXPECT_FALSE(LeaderServes());
-  Start(eligible_);
-  ExpectAllRecords();
-}
-
-TEST_P(LostTail, WhatLooksTornDelaysNothing) {
-  KillAll(/*does_third_lag=*/true);
-  CorruptLastBatch(kOffsetByte);
-  LoseSavedHighWatermark();
-  Start(leader_);
-  EXPECT_TRUE(LeaderServes());
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, LostTail, testing::Range<uint64_t>(1, 4));

@@ -26,11 +26,6 @@ bool IsHandingOver(partition::Partition* replica) {
   return replica != nullptr && replica->handover().is_under_way();
 }
 
-bool IsLossInDoubt(const partition::Partition* replica) {
-  const auto loss = replica != nullptr ? replica->suspected_loss() : std::nullopt;
-  return loss && !loss->given_up_at;
-}
-
 }  // namespace
 
 DirectoryMove::DirectoryMove(Environment& environment, PartitionId id, Directory& source,
@@ -123,8 +118,6 @@ void DirectoryMove::Copy() {
   } else if (future_.is_idle()) {
     future_.Advance();
   }
-  // The copy has no evidence that it may lack records.
-  if (IsLossInDoubt(SourceReplica())) return;
   // A pause that began without a controller would last until there is one.
   if (future_.is_nearly_complete()) CallController(/*validate_only=*/true);
 }

@@ -119,7 +119,10 @@ void Partitions::Publish(const metadata::Image& before, const metadata::Image& a
     opening_told_at_ = host_.clock.Now();
     ArmUpkeep();
     for (const auto& [id, record] : after.partitions) {
-      if (record.ReplicaOn(kept_.self())) touched_.insert(touched_.end(), id);
+      if (!record.ReplicaOn(kept_.self())) continue;
+      touched_.insert(touched_.end(), id);
+      Directory* home = kept_.HomeOf(id);
+      if (home != nullptr && HasCrashed(*home)) crashed_.insert(crashed_.end(), id);
     }
     for (Directory* directory : kept_.directories()) folders_.RemoveStrays(*directory);
   } else {
@@ -332,6 +335,7 @@ partition::Partition& Partitions::Open(const PartitionId& id, Directory& home,
   opening_.insert(opening_.end(), id);
   partition::Home shared = home.home();
   shared.tier = tier_;
+  shared.has_crashed = crashed_.erase(id) > 0;
   // Only committed records are compacted, and the checkpoint of high watermarks may be older.
   known_high_watermark =
       std::max(known_high_watermark, home.cleaner().CleanEnd(id).value_or(Offset(0)));
@@ -340,6 +344,26 @@ partition::Partition& Partitions::Open(const PartitionId& id, Directory& home,
       replica::ReplicaConfig{}, std::max(known_high_watermark, home.high_watermarks().Of(id)),
       shared);
   return kept_.Add(id, {&home, std::move(opened)});
+}
+
+bool Partitions::HasCrashed(Directory& directory) const {
+  return has_crashed_ || (directory.journal() && directory.journal()->has_lost_records());
+}
+
+bool Partitions::HasUnopenedCrashedLog() const {
+  if (!published_) {
+    return std::ranges::any_of(kept_.directories(),
+                               [this](Directory* directory) { return HasCrashed(*directory); });
+  }
+  return std::ranges::any_of(crashed_, [this](const PartitionId& id) {
+    const Directory* home = kept_.HomeOf(id);
+    return home != nullptr && home->works();
+  });
+}
+
+partition::Partition& Partitions::Leave(const PartitionId& id) {
+  if (!Find(id)->is_sure() && kept_.HomeOf(id)) crashed_.insert(id);
+  return kept_.Leave(id);
 }
 
 void Partitions::Drop(const PartitionId& id) {
@@ -352,7 +376,7 @@ void Partitions::Drop(const PartitionId& id) {
   const bool has_moved = move && move->is_paused && move->target == kept_.HomeOf(id);
   if (!has_moved) delayed_.erase(id);
   const Offset shown = has_moved ? Find(id)->high_watermark_to_save() : Offset(0);
-  kept_.Leave(id).Close(lifetime_.Bind([this, id, shown](Result<void> closed) {
+  Leave(id).Close(lifetime_.Bind([this, id, shown](Result<void> closed) {
     if (!closed) LOG(WARNING) << "closing " << id << " to remove it: " << closed.error();
     folders_.Remove(id, kept_.Closed(id), [this, id, shown] {
       kept_.Gone(id);
@@ -365,7 +389,7 @@ void Partitions::OpenAnew(const PartitionId& id) {
   delayed_.erase(id);
   const Offset high_watermark = kept_.Find(id)->partition->high_watermark_to_save();
   compacted_.Release(id);
-  kept_.Leave(id).Close(lifetime_.Bind([this, id, high_watermark](const Result<void>&) {
+  Leave(id).Close(lifetime_.Bind([this, id, high_watermark](const Result<void>&) {
     kept_.Gone(id);
     // What was shown is shown again.
     Reconcile(id, high_watermark);
@@ -548,6 +572,7 @@ void Partitions::Close(Callback<void(bool clean)> done) {
   to_open_.clear();
   failed_.ForgetAll();
   auto waiting = std::make_shared<Waiting>();
+  waiting->clean = !HasUnopenedCrashedLog();
   waiting->done = std::move(done);
   for (auto& [id, held] : kept_.here()) {
     ++waiting->left;

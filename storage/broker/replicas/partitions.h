@@ -47,6 +47,9 @@ class Partitions {
     read_root_ = read_root;
   }
 
+  // Before the first Publish: the previous process may not have closed its logs.
+  void NoteCrash() { has_crashed_ = true; }
+
   // Brings what is here in line with the image: a small change at once, a large one bit by bit. The
   // first one also removes folders of partitions that the cluster does not keep here any more.
   void Publish(const metadata::Image& before, const metadata::Image& after);
@@ -123,7 +126,8 @@ class Partitions {
   std::optional<Instant> cut_off_since() const { return cut_off_since_; }
   // Calls `done`, perhaps at once, when no change of leader waits for followers to catch up.
   void AwaitHandovers(Callback<void()> done);
-  // Closes every log. `done` hears whether all that lie in directories that work were closed well.
+  // Closes every log. `done` hears whether all that lie in directories that work were closed well,
+  // which includes that each log that a crash has left was opened.
   void Close(Callback<void(bool clean)> done);
 
   size_t size() const { return kept_.here().size(); }
@@ -150,6 +154,10 @@ class Partitions {
   partition::Partition& Open(const PartitionId& id, Directory& home, Offset known_high_watermark);
   void Drop(const PartitionId& id);
   void OpenAnew(const PartitionId& id);
+  // Its next opening goes on with what this one is unsure of.
+  partition::Partition& Leave(const PartitionId& id);
+  bool HasCrashed(Directory& directory) const;
+  bool HasUnopenedCrashedLog() const;
   void ArmUpkeep();
   void UpkeepSome();
   void TellOpening();
@@ -172,12 +180,15 @@ class Partitions {
   host::OncePerTurn reconcile_more_;
   // Invariant: holds each replica here that is not known to have opened.
   std::set<PartitionId> opening_;
+  // Their next opening is told of a crash.
+  std::set<PartitionId> crashed_;
   // They have suspected a loss at some time.
   std::set<PartitionId> suspecting_;
   std::set<PartitionId> throttled_;
   // During a handover or a switch of directories: the last record of each leader that the replica
   // has yet to go through, in order.
   std::map<PartitionId, std::vector<metadata::Partition>> delayed_;
+  bool has_crashed_ = false;
   bool published_ = false;
   bool awaits_all_followers_ = false;
   std::optional<Instant> cut_off_since_;
