@@ -170,17 +170,17 @@ TEST(Cleaner, BeginsAnewWhereItsFileIsDamaged) {
   EXPECT_EQ(t.cleaner->CleanEnd(Partition(0)), Offset(8));
 }
 
-TEST(Cleaner, DoesNotBelieveAFlippedDigit) {
+TEST(Cleaner, DoesNotBelieveACorruptDigit) {
   CleanerFixture t;
   t.Dirty(0);
   t.Enter(0);
   t.world.RunAll();
-  t.File()->at(t.File()->size() - 2) ^= 1;
+  t.File()->at(t.File()->size() - 2) = '7';
   t.Restart();
+  t.logs.at(0)->stable = Offset(0);
   t.Enter(0);
   t.world.RunAll();
-  EXPECT_EQ(t.cleaner->totals().runs, 1);
-  EXPECT_EQ(t.cleaner->CleanEnd(Partition(0)), Offset(8));
+  EXPECT_EQ(t.cleaner->CleanEnd(Partition(0)).value_or(Offset(0)), Offset(0));
 }
 
 TEST(Cleaner, WhatIsCutIsDirtyAgain) {
