@@ -66,6 +66,22 @@ Damage ReadDamage(codec::Reader& in) {
   return damage;
 }
 
+void Write(codec::Writer& out, const Checkpoint::Facts& facts) {
+  out.Run(facts.topic.ToBytes());
+  out.NullableRun(EncodeEpochCheckpoint(facts.epochs));
+  out.Fixed(static_cast<uint8_t>(facts.may_have_gaps));
+  out.Fixed(static_cast<uint8_t>(facts.is_end_unverified));
+}
+
+std::optional<Checkpoint::Facts> ReadFacts(codec::Reader& in) {
+  constexpr size_t kIdBytes = 16;
+  const auto topic = TopicId::FromBytes(in.Run(kIdBytes));
+  auto epochs = DecodeEpochCheckpoint(in.NullableRun().value_or(""));
+  if (!topic || !epochs) return std::nullopt;
+  return Checkpoint::Facts{*topic, *std::move(epochs), in.Fixed<uint8_t>() != 0,
+                           in.Fixed<uint8_t>() != 0};
+}
+
 bool IsPossible(const SegmentFold& fold) {
   if (fold.base < Offset(0) || fold.end < fold.base) return false;
   const bool is_within = fold.largest_at >= fold.base && fold.largest_at < fold.end;
@@ -87,6 +103,7 @@ std::string Checkpoint::Encode() const {
   for (const File& file : files) Write(out, file);
   out.Fixed(static_cast<uint32_t>(damages.size()));
   for (const Damage& damage : damages) Write(out, damage);
+  if (facts) Write(out, *facts);
   std::string bytes(kMark);
   codec::Writer(&bytes).Fixed(codec::Crc32c(body));
   return bytes + body;
@@ -111,6 +128,10 @@ std::optional<Checkpoint> Checkpoint::Decode(std::string_view bytes) {
   for (uint32_t i = 0; i < damages && !in.failed(); ++i) {
     checkpoint.damages.push_back(ReadDamage(in));
     if (checkpoint.damages.back().from >= checkpoint.damages.back().to) return std::nullopt;
+  }
+  if (!in.failed() && !in.rest().empty()) {
+    checkpoint.facts = ReadFacts(in);
+    if (!checkpoint.facts) return std::nullopt;
   }
   if (in.failed() || !in.rest().empty()) return std::nullopt;
   // No log comes near the largest offset.

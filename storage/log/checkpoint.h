@@ -3,8 +3,7 @@
 // synced, in these files. Recovery scans from there. It may claim less than is there, and never
 // more: before anything below its end is cut, it is written anew.
 //
-// Epochs and producers have files of their own, which are Kafka's: what they say of offsets up to
-// `end` holds.
+// Producers have files of their own, which are Kafka's: what they say of offsets up to `end` holds.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +15,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "storage/log/damage.h"
+#include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/format/segment.h"
 
 namespace weir::log {
@@ -34,6 +34,17 @@ struct Checkpoint {
     bool operator==(const File&) const = default;
   };
 
+  // Kafka's files for the topic and the epochs have no checksum, so recovery takes them from here.
+  struct Facts {
+    TopicId topic;
+    LeaderEpochs epochs;
+    // This replica or its leader was compacted at some time, whatever cleanup.policy is now.
+    bool may_have_gaps = false;
+    // As in Log.
+    bool is_end_unverified = false;
+    bool operator==(const Facts&) const = default;
+  };
+
   // May be beyond `end`, where deletion overtook the recovery point.
   Offset start;
   Offset end;
@@ -41,6 +52,8 @@ struct Checkpoint {
   std::vector<File> files;
   // Known, and not mended.
   std::vector<Damage> damages;
+  // Earlier versions have none.
+  std::optional<Facts> facts = std::nullopt;
 
   std::string Encode() const;
   // Nothing where the bytes are not what Encode wrote.

@@ -23,6 +23,27 @@ inline host::Task<Result<FilePointer>> OpenFile(host::Disk& disk, std::string pa
   co_return std::move(*opened);
 }
 
+// Returns null if the file is missing.
+inline host::Task<Result<FilePointer>> OpenIfPresent(host::Disk& disk, std::string path) {
+  auto opened = co_await OpenFile(disk, std::move(path), host::OpenMode::kRead);
+  if (!opened && opened.error().kind == Error::Kind::kNotFound) co_return FilePointer();
+  co_return std::move(opened);
+}
+
+enum class PageCache : uint8_t { kUse, kBypass };
+
+// A file that is null, or has vanished since it was opened, has no bytes.
+inline host::Task<Result<Bytes>> ReadIfPresent(FilePointer file, uint64_t offset, size_t length,
+                                               PageCache cache) {
+  if (!file) co_return Bytes();
+  auto read = co_await host::Await<Result<Bytes>>([&](auto done) {
+    if (cache == PageCache::kBypass) return file->ReadUncached(offset, length, std::move(done));
+    file->Read(offset, length, std::move(done));
+  });
+  if (!read && read.error().kind == Error::Kind::kNotFound) co_return Bytes();
+  co_return std::move(read);
+}
+
 inline host::Task<Result<uint64_t>> SizeOfFile(FilePointer file) {
   co_return co_await host::Await<Result<uint64_t>>([&](auto done) { file->Size(std::move(done)); });
 }

@@ -7,16 +7,16 @@
 #include <utility>
 #include <vector>
 
-#include "storage/log/corrupt_tail_marker.h"
 #include "storage/log/files.h"
 #include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/format/partition_metadata.h"
-#include "storage/log/offset_gaps.h"
 #include "storage/log/scan.h"
-#include "storage/log/tail_index.h"
 
 namespace weir::log {
 namespace {
+
+constexpr std::string_view kOffsetGapsName = "weir-offset-gaps";
+constexpr std::string_view kCorruptTailName = "weir-corrupt-tail";
 
 class Tidying {
  public:
@@ -33,7 +33,7 @@ class Tidying {
   host::Task<Result<void>> FinishSwap(Offset base, Offset end);
   host::Task<Result<Offset>> EndOf(const FileName& records);
   host::Task<Result<void>> DropDeleted();
-  host::Task<Result<void>> DropStaleTailIndex();
+  host::Task<Result<void>> DropMarkers();
   host::Task<Result<void>> DropLeftovers();
   bool IsReplaced(Offset base) const;
 
@@ -53,7 +53,7 @@ host::Task<Result<Folder>> Tidying::Run() {
   auto done = co_await LoadCheckpoint();
   if (done) done = co_await FinishSwaps();
   if (done) done = co_await DropDeleted();
-  if (done) done = co_await DropStaleTailIndex();
+  if (done) done = co_await DropMarkers();
   if (done) done = co_await DropLeftovers();
   if (!done) co_return std::unexpected(done.error());
   co_return std::move(found_);
@@ -74,6 +74,10 @@ void Tidying::Sort(const std::vector<std::string>& names) {
     if (is_plain && is_records) found_.bases.insert(parsed->offset);
     if (is_plain && parsed->kind == FileKind::kProducers) found_.snapshots.insert(parsed->offset);
     if (is_records && parsed->stage == FileStage::kSwap) swaps_.insert(parsed->offset);
+  }
+  for (const FileName& name : names_) {
+    if (name != FileName{name.offset, FileKind::kIdentifiers}) continue;
+    if (found_.bases.insert(name.offset).second) found_.without_records.insert(name.offset);
   }
 }
 
@@ -127,6 +131,13 @@ host::Task<Result<void>> Tidying::FinishSwap(Offset base, Offset end) {
     }
     found_.bases.erase(old);
   }
+  const FileName identifiers{base, FileKind::kIdentifiers, FileStage::kSwap};
+  if (std::erase(names_, identifiers) > 0) {
+    CO_RETURN_IF_ERROR(
+        co_await RenamePath(disk_, Path(identifiers), found_.Path(IdentifiersName(base))));
+    CO_RETURN_IF_ERROR(co_await SyncFolderNames(disk_, found_.path));
+  }
+  found_.without_records.erase(base);
   auto done = co_await RenamePath(disk_, Path(FileName{base, FileKind::kRecords, FileStage::kSwap}),
                                   Path(FileName{base}));
   if (done) done = co_await SyncFolderNames(disk_, found_.path);
@@ -143,7 +154,7 @@ host::Task<Result<Offset>> Tidying::EndOf(const FileName& records) {
   if (!file) co_return std::unexpected(file.error());
   auto size = co_await SizeOfFile(*file);
   if (!size) co_return std::unexpected(size.error().While("reading " + path));
-  auto scanned = co_await Scan(*file, path, 0, *size, records::BatchRun::Check::kHeaders,
+  auto scanned = co_await Scan(*file, path, 0, *size,
                                [&](const records::BatchHeader& header, uint64_t) -> std::string {
                                  end = std::max(end, header.end_offset());
                                  return "";
@@ -177,15 +188,13 @@ host::Task<Result<void>> Tidying::DropDeleted() {
   co_return Result<void>();
 }
 
-// Without its checkpoint a log is scanned whole, and compaction has left gaps that the index lacks.
-host::Task<Result<void>> Tidying::DropStaleTailIndex() {
-  const bool had_checkpoint =
-      found_.has_checkpoint_file || found_.has_epochs || found_.has_metadata;
-  if (std::erase(names_, kTailIndexName) == 0 || found_.checkpoint || !had_checkpoint) {
-    co_return Result<void>();
+host::Task<Result<void>> Tidying::DropMarkers() {
+  if (!found_.checkpoint || !found_.checkpoint->facts) co_return Result<void>();
+  if (std::exchange(found_.has_gaps_marker, false)) {
+    CO_RETURN_IF_ERROR(co_await RemovePath(disk_, found_.Path(kOffsetGapsName)));
   }
-  CO_RETURN_IF_ERROR(co_await RemovePath(disk_, Path(kTailIndexName)));
-  co_return co_await SyncFolderNames(disk_, found_.path);
+  if (!std::exchange(found_.has_corrupt_tail_marker, false)) co_return Result<void>();
+  co_return co_await RemovePath(disk_, found_.Path(kCorruptTailName));
 }
 
 host::Task<Result<void>> Tidying::DropLeftovers() {

@@ -23,10 +23,12 @@ struct Folder {
   bool has_checkpoint_file = false;
   bool has_epochs = false;
   bool has_metadata = false;
+  // Earlier versions keep these two facts of the checkpoint as empty files.
   bool has_gaps_marker = false;
   bool has_corrupt_tail_marker = false;
-  // Files of records, by base.
+  // The segments that have records or identifiers, and those that have only the latter.
   std::set<Offset> bases;
+  std::set<Offset> without_records;
   // Of producers, by end.
   std::set<Offset> snapshots;
 

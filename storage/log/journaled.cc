@@ -19,11 +19,6 @@ Journaled::Journaled(journal::Journal& journal, const PartitionId& partition, Of
       written_(end),
       committed_end_(end) {}
 
-host::Task<Result<Bytes>> Journaled::Read(journal::Extent extent) {
-  co_return co_await host::Await<Result<Bytes>>(
-      [&](auto done) { stream_->Read(extent, std::move(done)); });
-}
-
 void Journaled::Append(Offset base, Offset end, LeaderEpoch epoch, const Pieces& batch) {
   if (!stream_) return;
   const size_t bytes = SizeOf(batch);
@@ -77,15 +72,21 @@ Ticket Journaled::Mark() const {
   return unwritten_.empty() ? stream_->newest() : unwritten_.front().ticket - 1;
 }
 
-void Journaled::Synced(Ticket mark, Offset synced) {
-  if (!stream_) return;
+void Journaled::Release(Ticket mark) {
   is_asked_ = false;
+  if (stream_) stream_->Synced(mark);
+}
+
+void Journaled::Synced(Offset synced) {
+  if (!stream_) return;
   while (!in_files_.empty() && in_files_.front().end <= synced) {
+    const Batch& batch = in_files_.front();
+    stream_->AppendIdentifier(batch.base, batch.end, batch.epoch,
+                              static_cast<uint32_t>(batch.bytes));
     // It counts when all before it is committed, which a crash could otherwise remove.
     uncommitted_.push_back({last_, in_files_.front().end});
     in_files_.pop_front();
   }
-  stream_->Synced(mark);
   ReturnToJournal();
   Count();
 }

@@ -33,10 +33,6 @@ class Journaled final : public journal::StreamEvents {
   // Attaches. `end`: of the files, in which all is synced.
   Journaled(journal::Journal& journal, const PartitionId& partition, Offset end, Hooks hooks);
 
-  // What the files may lack.
-  const journal::Tail& tail() const { return stream_->tail(); }
-  host::Task<Result<Bytes>> Read(journal::Extent extent);
-
   // The log, which ended at `base`, now ends at `end`: with this batch, of `epoch`.
   void Append(Offset base, Offset end, LeaderEpoch epoch, const Pieces& batch);
   // All below is on stable storage, in the journal or in the files.
@@ -50,9 +46,13 @@ class Journaled final : public journal::StreamEvents {
   void GiveUpUnwritten();
   // Whether the files, of which all below `synced` is, are to be synced.
   bool wants_sync(Offset synced, Offset written) const;
-  // Before a sync of the files: what is then told to Synced.
+  // The segments are synced up to there. The journal gets the identifiers of what bypassed it.
+  void Synced(Offset synced);
+  // The journal waits for Release.
+  bool is_asked() const { return is_asked_; }
+  // Before a sync of the segments and their identifiers: what is then told to Release.
   journal::Ticket Mark() const;
-  void Synced(journal::Ticket mark, Offset synced);
+  void Release(journal::Ticket mark);
 
   // All that was told is in the files, synced: when that is committed, no start puts it back.
   void Forget();

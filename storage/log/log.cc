@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "storage/log/corrupt_tail_marker.h"
 #include "storage/log/recovery.h"
 #include "storage/log/store/store.h"
 
@@ -12,13 +11,7 @@ namespace {
 
 class FileLog final : public Log {
  public:
-  FileLog(std::shared_ptr<Store> store, host::Disk& disk, TruncatedTail truncated_tail,
-          LeaderEpoch truncated_epoch, bool has_crashed)
-      : store_(std::move(store)),
-        disk_(disk),
-        truncated_tail_(truncated_tail),
-        truncated_epoch_(truncated_epoch),
-        has_crashed_(has_crashed) {}
+  explicit FileLog(std::shared_ptr<Store> store) : store_(std::move(store)) {}
   ~FileLog() override { store_->Abandon(); }
 
   Offset start() const override { return store_->ends().start; }
@@ -106,65 +99,51 @@ class FileLog final : public Log {
   void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done) override {
     store_->Scrub(from, max_bytes, std::move(done));
   }
-  void Diagnose(Callback<void(Result<std::optional<Damage>>)> done) override {
-    store_->Diagnose(std::move(done));
-  }
-  void Mend(Bytes batches, Callback<void(Result<void>)> done) override {
-    store_->Mend(std::move(batches), std::move(done));
+  void Repair(BatchSource source, Callback<void(Result<void>)> done) override {
+    store_->Repair(std::move(source), std::move(done));
   }
   const std::vector<Damage>& damages() const override { return store_->damages(); }
-  bool is_end_unverified() const override {
-    return has_crashed_ || truncated_tail_ != TruncatedTail::kNothing;
-  }
-  void ConfirmEnd() override {
-    has_crashed_ = false;
-    ForgetTruncatedTail();
-  }
-  TruncatedTail truncated_tail() const override { return truncated_tail_; }
-  LeaderEpoch truncated_epoch() const override { return truncated_epoch_; }
-  void ForgetTruncatedTail() override {
-    if (std::exchange(truncated_tail_, TruncatedTail::kNothing) != TruncatedTail::kCorrupt) return;
-    // A marker that stays only causes a false alarm.
-    host::Spawn<Result<void>>(UnmarkCorruptTail(&disk_, store_->folder()),
-                              [](const Result<void>&) {});
-  }
+  bool is_end_unverified() const override { return store_->is_end_unverified(); }
+  void ConfirmEnd() override { store_->ConfirmEnd(); }
   void Close(Callback<void(Result<void>)> done) override { store_->Close(std::move(done)); }
 
  private:
   std::shared_ptr<Store> store_;
-  host::Disk& disk_;
-  TruncatedTail truncated_tail_;
-  const LeaderEpoch truncated_epoch_;
-  bool has_crashed_;
 };
+
+host::Task<Result<Bytes>> ReadCopy(journal::Journal* journal, journal::Extent extent) {
+  auto read = co_await host::Await<Result<Bytes>>(
+      [&](auto done) { journal->Read(extent, std::move(done)); });
+  if (!read) co_return std::unexpected(read.error().While("reading the journal"));
+  co_return read;
+}
 
 host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folder,
                                               LogOptions options, LogEvents* events,
                                               InDirectory in) {
-  journal::Tail journaled;
-  if (in.journal != nullptr) journaled = in.journal->TailOf(in.partition);
-  auto recovered = co_await Recover(host.disk, host.clock.WallNow(), folder, options,
-                                    std::move(journaled), in.recoveries);
+  JournalCopies copies;
+  if (in.journal != nullptr) {
+    copies = {in.journal->TailOf(in.partition), std::bind_front(ReadCopy, in.journal)};
+  }
+  auto recovered =
+      co_await Recover(host.disk, host.clock.WallNow(), folder, options, copies, in.recoveries);
   if (!recovered) {
     co_return std::unexpected(recovered.error().While("opening the log in " + folder));
   }
-  TailIndex tail_index = std::move(recovered->tail_index);
-  const TruncatedTail truncated = recovered->truncated_tail;
-  const LeaderEpoch truncated_epoch = recovered->truncated_epoch;
+  recovered->is_end_unverified |= in.has_crashed;
   auto store = Store::Make(host, std::move(folder), options, events, std::move(*recovered));
   store->Share(in.recent);
   store->ShareTurns(in.recoveries);
   if (in.index_budget) store->ShareIndexBudget(in.index_budget);
   Result<void> done;
-  if (in.journal != nullptr) done = co_await store->Join(in, std::move(tail_index));
+  if (in.journal != nullptr) done = co_await store->Join(in, std::move(copies));
   if (done) done = co_await store->AddPlaceholders();
   if (done) done = co_await store->CheckpointClosedSegments();
   if (!done) {
     store->Abandon();
     co_return std::unexpected(done.error().While("opening the log in " + store->folder()));
   }
-  std::unique_ptr<Log> log = std::make_unique<FileLog>(std::move(store), host.disk, truncated,
-                                                       truncated_epoch, in.has_crashed);
+  std::unique_ptr<Log> log = std::make_unique<FileLog>(std::move(store));
   co_return std::move(log);
 }
 

@@ -21,6 +21,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/host/host.h"
+#include "common/host/task.h"
 #include "storage/journal/journal.h"
 #include "storage/log/admission_rules.h"
 #include "storage/log/damage.h"
@@ -31,7 +32,6 @@
 #include "storage/log/recovery_turns.h"
 #include "storage/log/retention.h"
 #include "storage/log/transactions.h"
-#include "storage/log/truncated_tail.h"
 
 namespace weir::log {
 
@@ -54,8 +54,7 @@ struct LogOptions {
   bool flush = true;
   // No producer waits for it, as for a replica that is catching up. Its large writes then yield.
   bool is_background = false;
-  // The topic is compacted now. Whether offsets are missing is a property of the log: see
-  // offset_gaps.h.
+  // The topic is compacted now. Whether offsets are missing is a property of the log.
   bool compacted = false;
   // So much is written above the recovery point, or it stays so long, until it moves: no more need
   // be scanned after a crash.
@@ -151,7 +150,7 @@ struct TimedOffset {
 struct Scrubbed {
   // Where to go on; the end of the closed segments when all is done.
   Offset next;
-  std::optional<Damage> damage;
+  std::optional<Damage> damage = std::nullopt;
   // So much was read for it.
   uint64_t bytes = 0;
 };
@@ -164,6 +163,10 @@ struct Prefix {
   // Each aborted transaction with anything in that range.
   std::vector<AbortedTransaction> aborted = {};
 };
+
+// Gets the first batches in [from, to) from another replica, or none if compaction has left none.
+// kUnavailable means that no replica could be asked.
+using BatchSource = std::function<host::Task<Result<Bytes>>(Offset from, Offset to)>;
 
 class Log {
  public:
@@ -256,7 +259,7 @@ class Log {
 
   // Where the log would begin if Upkeep applied `rules`. It changes nothing.
   virtual Offset StartUnder(const RetentionRules& rules, Offset limit, WallTime now) const = 0;
-  // Offsets may be missing in it (offset_gaps.h).
+  // Offsets may be missing, because this replica or its leader was compacted at some time.
   virtual bool may_have_gaps() const = 0;
 
   // Oldest first.
@@ -283,34 +286,20 @@ class Log {
   // file holds some of their batches, in their order; it is checked, and gone when this fails.
   virtual void Replace(std::vector<Offset> bases, Callback<void(Result<void>)> done) = 0;
 
-  // Compares the records of closed segments, and others below the recovery point, with their
-  // checksums, from `from` on, about so many bytes of them.
+  // Compares about so many bytes from `from` on, below the recovery point, with their identifiers.
+  // It reads the disk, and not the page cache.
   virtual void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done) = 0;
 
-  // Looks closely at what is damaged first, and says where exactly: from a batch that is lost to
-  // the next one that is whole. Nothing where all is whole. Without `bytes`: nobody knows where its
-  // file goes on, and Mend cannot help.
-  virtual void Diagnose(Callback<void(Result<std::optional<Damage>>)> done) = 0;
+  // Repairs as much as `source` can supply, while the log goes on. It fails unless all is intact.
+  virtual void Repair(BatchSource source, Callback<void(Result<void>)> done) = 0;
 
-  // Puts batches, which another replica has, where what Diagnose said last begins: all of it or the
-  // front of it, as they stood there, to the byte. They are judged before, and synced after. The
-  // log goes on meanwhile. kInvalid: they do not fit.
-  virtual void Mend(Bytes batches, Callback<void(Result<void>)> done) = 0;
-
-  // What is known to be damaged. Truncate and deletion end it, and so does Mend.
+  // What is known to be corrupt, in the order of offsets. Truncation, deletion and repair end it.
   virtual const std::vector<Damage>& damages() const = 0;
 
   // Its last batches may have vanished without a trace, in a crash or with a corrupt file. That
   // outlasts a clean stop, until ConfirmEnd says that other replicas have no more.
   virtual bool is_end_unverified() const = 0;
   virtual void ConfirmEnd() = 0;
-
-  // What was truncated when the log was opened. Later openings report a corrupt tail again, until
-  // it is forgotten.
-  virtual TruncatedTail truncated_tail() const = 0;
-  virtual void ForgetTruncatedTail() = 0;
-  // Of the first batch that this opening truncated, or kNoLeaderEpoch.
-  virtual LeaderEpoch truncated_epoch() const = 0;
 
   // Syncs everything and writes the mark of a clean stop, so that the next Open need not scan.
   virtual void Close(Callback<void(Result<void>)> done) = 0;

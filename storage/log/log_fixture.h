@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -126,11 +127,26 @@ class LogFixture {
   Result<void> Replace(std::vector<Offset> bases) {
     return Wait<Result<void>>([&](auto done) { log->Replace(bases, std::move(done)); });
   }
-  Result<std::optional<Damage>> Diagnose() {
-    return Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); });
+  // `supply` stands for the other replicas.
+  Result<void> Repair(std::function<Result<Bytes>(Offset from, Offset to)> supply) {
+    const auto source = [&](Offset from, Offset to) { return Ready(supply(from, to)); };
+    return Wait<Result<void>>([&](auto done) { log->Repair(source, std::move(done)); });
   }
-  Result<void> Mend(Bytes batches) {
-    return Wait<Result<void>>([&](auto done) { log->Mend(std::move(batches), std::move(done)); });
+  Result<void> RepairFrom(LogFixture& other, size_t max_bytes = 1 << 20) {
+    return Repair([&](Offset from, Offset to) -> Result<Bytes> {
+      if (to > other.log->written()) return Fail(Error::Kind::kCorrupt, "it has fewer offsets");
+      return other.Read(from.value(), to.value(), max_bytes);
+    });
+  }
+  // Scrubs all that is below the recovery point.
+  void Scrub() {
+    for (Offset from = log->start();;) {
+      const auto scrubbed =
+          Wait<Result<Scrubbed>>([&](auto done) { log->Scrub(from, 1 << 20, std::move(done)); });
+      ASSERT_TRUE(scrubbed) << scrubbed.error();
+      if (scrubbed->next <= from) return;
+      from = scrubbed->next;
+    }
   }
   void Upkeep(int64_t limit) {
     log->Upkeep(Offset(limit), world.wall_now);
@@ -222,6 +238,7 @@ class LogFixture {
   std::unique_ptr<Log> log;
 
  private:
+  static host::Task<Result<Bytes>> Ready(Result<Bytes> bytes) { co_return bytes; }
   InDirectory Under() { return {journal.get(), id, nullptr, &recent, index_budget}; }
   void OpenLog(InDirectory under, Callback<void(Result<std::unique_ptr<Log>>)> done) {
     log::OpenLog(world.host(), kFolder, options, &events, under, std::move(done));

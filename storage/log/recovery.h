@@ -16,7 +16,7 @@
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/recovery_turns.h"
 #include "storage/log/segment.h"
-#include "storage/log/tail_index.h"
+#include "storage/log/segment_recovery.h"
 #include "storage/log/transaction_indexes.h"
 
 namespace weir::log {
@@ -27,32 +27,26 @@ struct Recovered {
   Offset end;
   std::vector<SegmentPointer> segments;
   LeaderEpochs epochs;
-  OffsetGaps gaps;
-  // It knows nothing until the last segment is scanned, which is the only one that it describes.
-  TailIndex tail_index{OffsetGaps(Offset::Max()), {}};
   ProducerSnapshot writers;
   TransactionIndexes transaction_indexes;
-  std::vector<Damage> damages;
+  Damages damages;
+  // As in Log.
+  bool may_have_gaps = false;
+  bool is_end_unverified = false;
   // As they are in the folder.
   std::optional<Checkpoint> checkpoint;
   LeaderEpochs saved_epochs;
   std::set<Offset> snapshots;
   bool has_folder = false;
   bool has_topic_id = false;
-  bool has_gaps_marker = false;
-  // The last segment's file is not what it should be: nothing may be written behind it.
-  bool last_is_closed = false;
-  TruncatedTail truncated_tail = TruncatedTail::kNothing;
-  LeaderEpoch truncated_epoch = kNoLeaderEpoch;
   // How much there was above the recovery point.
   uint64_t scanned_bytes = 0;
 };
 
-// The batches of `journaled` will be put back behind the end. Whatever a crash or corruption did to
-// them, the last file is cut at the first that is not whole, unless it has more than the journal.
+// The batches of `journal` that lie beyond the end of the files are left to be put back.
 // Where records are to be read through, it waits for one of `turns`.
 host::Task<Result<Recovered>> Recover(host::Disk& disk, WallTime now, std::string folder,
-                                      LogOptions options, journal::Tail journaled = {},
+                                      LogOptions options, JournalCopies journal = {},
                                       RecoveryTurns* turns = nullptr);
 
 }  // namespace weir::log

@@ -3,36 +3,11 @@
 
 #include <algorithm>
 #include <limits>
-#include <optional>
 #include <utility>
 
 namespace weir::log {
 
-using records::BatchRun;
 using records::kHeaderBytes;
-
-namespace {
-
-bool FollowsGap(const Predecessor& last, const records::BatchHeader& header) {
-  return header.base_offset > last.end;
-}
-
-bool BeginsEpoch(const Predecessor& last, const records::BatchHeader& header) {
-  return last.epoch && header.leader_epoch > *last.epoch;
-}
-
-std::string Contradiction(const Predecessor& last, const records::BatchHeader& header,
-                          const records::BatchHeader& next) {
-  if (FollowsGap(last, header) && next.base_offset < header.end_offset()) {
-    return "its offsets overlap those of the next batch";
-  }
-  if (BeginsEpoch(last, header) && next.leader_epoch < header.leader_epoch) {
-    return "its leader epoch is above that of the next batch";
-  }
-  return "";
-}
-
-}  // namespace
 
 std::string OutOfPlace(const records::BatchHeader& header, Offset base, Offset next) {
   if (header.base_offset < next) return "its offset goes back";
@@ -46,7 +21,7 @@ std::string OutOfPlace(const records::BatchHeader& header, Offset base, Offset n
 }
 
 host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t from, uint64_t end,
-                                 BatchRun::Check check, EachBatch each, TakenBatch taken) {
+                                 EachBatch each) {
   constexpr uint64_t kChunkBytes = 1 << 20;
   Bytes chunk;
   uint64_t chunk_at = from;
@@ -80,50 +55,14 @@ host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t fr
       need = header->size();
       continue;
     }
-    // What a marker says is folded, like a header.
-    const bool is_checked =
-        check == BatchRun::Check::kChecksums || (taken && header && header->is_control());
-    if (header && is_checked) header = records::ParseBatch(bytes);
+    if (header) header = records::ParseBatch(bytes);
     if (!header) co_return ScanEnd{position, header.error().message};
     std::string fault = each(*header, position);
     if (!fault.empty()) co_return ScanEnd{position, std::move(fault)};
-    if (taken) taken(*header, bytes.substr(0, header->size()));
     position += header->size();
     need = kHeaderBytes;
   }
   co_return ScanEnd{position, ""};
-}
-
-host::Task<Result<ScanEnd>> ScanConfirmed(FilePointer file, std::string path, uint64_t from,
-                                          uint64_t end, Predecessor last, EachBatch each,
-                                          TakenBatch taken) {
-  std::optional<std::pair<records::BatchHeader, std::string>> held;
-  std::string contradiction;
-  const auto take = [&](const records::BatchHeader& header, std::string_view batch) {
-    last.Take(header);
-    taken(header, batch);
-  };
-  const auto release = [&] {
-    if (const auto batch = std::exchange(held, std::nullopt)) take(batch->first, batch->second);
-  };
-  auto scanned = co_await Scan(
-      file, std::move(path), from, end, BatchRun::Check::kChecksums,
-      [&](const records::BatchHeader& header, uint64_t position) -> std::string {
-        if (held) contradiction = Contradiction(last, held->first, header);
-        if (!contradiction.empty()) return contradiction;
-        release();
-        return each(header, position);
-      },
-      [&](const records::BatchHeader& header, std::string_view batch) {
-        if (!FollowsGap(last, header) && !BeginsEpoch(last, header)) return take(header, batch);
-        held.emplace(header, batch);
-      });
-  if (scanned && !contradiction.empty()) {
-    scanned->position -= held->second.size();
-  } else {
-    release();
-  }
-  co_return scanned;
 }
 
 }  // namespace weir::log

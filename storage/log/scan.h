@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Walks the batches of one file, in their order.
+// Walks the batches of a file that is no segment yet. A segment is read with SegmentScan.
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "common/records/batch.h"
@@ -24,29 +23,9 @@ std::string OutOfPlace(const records::BatchHeader& header, Offset base, Offset n
 
 // Says why the batch at `position` cannot be there; empty where it can.
 using EachBatch = std::function<std::string(const records::BatchHeader&, uint64_t position)>;
-// Hears of each batch that can be there, with its bytes.
-using TakenBatch = std::function<void(const records::BatchHeader&, std::string_view batch)>;
 
 // The batches in [from, end) of `file`, `path` for errors. Only a disk that fails is an error.
 host::Task<Result<ScanEnd>> Scan(FilePointer file, std::string path, uint64_t from, uint64_t end,
-                                 records::BatchRun::Check check, EachBatch each,
-                                 TakenBatch taken = nullptr);
-
-// The batch before the next one. Without an epoch, leader epochs are not compared.
-struct Predecessor {
-  Offset end;
-  std::optional<LeaderEpoch> epoch;
-
-  void Take(const records::BatchHeader& header) {
-    end = header.end_offset();
-    if (epoch) epoch = header.leader_epoch;
-  }
-};
-
-// As Scan with checksums. A gap or a new leader epoch may be a corrupt header, so such a batch is
-// taken only if its successor does not contradict it.
-host::Task<Result<ScanEnd>> ScanConfirmed(FilePointer file, std::string path, uint64_t from,
-                                          uint64_t end, Predecessor last, EachBatch each,
-                                          TakenBatch taken);
+                                 EachBatch each);
 
 }  // namespace weir::log

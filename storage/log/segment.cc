@@ -9,13 +9,9 @@
 #include "common/codec/crc32c.h"
 #include "storage/log/files.h"
 #include "storage/log/format/names.h"
-#include "storage/log/scan.h"
 
 namespace weir::log {
 namespace {
-
-using records::BatchHeader;
-using records::BatchRun;
 
 // What is there is a shorter or an older version of it: nothing is lost in between.
 host::Task<Result<void>> Overwrite(host::Disk& disk, std::string path, std::string bytes,
@@ -84,13 +80,74 @@ host::Task<Result<bool>> ReadIndexes(host::Disk& disk, std::string folder, Segme
 
 }  // namespace
 
-Damage DamageAt(std::string path, uint64_t position, Offset from, Offset to, std::string what) {
-  return Damage{.file = std::move(path),
-                .position = position,
-                .bytes = 0,
-                .from = from,
-                .to = to,
-                .what = std::move(what)};
+host::Task<Result<FilePointer>> OpenIdentifiers(host::Disk* disk, std::string folder, Offset base) {
+  return OpenIfPresent(*disk, folder + "/" + IdentifiersName(base));
+}
+
+SegmentScan ScanOf(const std::string& folder, const Segment& segment, FilePointer records,
+                   FilePointer identifiers, ScanOptions options) {
+  const Offset base = segment.base();
+  IdentifierReader reader(std::move(identifiers), {folder, base}, options.cache);
+  if (const auto& writer = segment.identifiers) {
+    reader.AddBuffer(writer->buffer_slot(), Bytes::FromString(writer->buffer()));
+  }
+  return SegmentScan(folder + "/" + RecordsName(base), std::move(records), std::move(reader), base,
+                     {segment.bytes(), segment.end()}, std::move(options));
+}
+
+host::Task<Result<SegmentScan>> OpenScan(host::Disk* disk, std::string folder,
+                                         SegmentPointer segment, ScanOptions options) {
+  const Offset base = segment->base();
+  CO_ASSIGN_OR_RETURN(auto records,
+                      co_await OpenIfPresent(*disk, folder + "/" + RecordsName(base)));
+  CO_ASSIGN_OR_RETURN(auto identifiers, co_await OpenIdentifiers(disk, folder, base));
+  co_return ScanOf(folder, *segment, records, identifiers, std::move(options));
+}
+
+std::shared_ptr<IdentifierWriter> NewIdentifierWriter(host::Disk& disk, const std::string& folder,
+                                                      Offset base, uint64_t slot) {
+  return std::make_shared<IdentifierWriter>(disk, folder + "/" + IdentifiersName(base),
+                                            IdentifierCodec(folder, base), slot);
+}
+
+void Follow(const ScannedBatch& batch, IdentifierWriter& writer, bool is_essential) {
+  if (batch.slot) return writer.ContinueFrom({*batch.slot, batch.identifier});
+  if (batch.is_intact() || batch.is_identified) writer.Add(batch.identifier, is_essential);
+}
+
+host::Task<Result<void>> WriteIdentifiers(host::Disk* disk, SegmentScan* scan, std::string path,
+                                          IdentifierCodec codec,
+                                          std::function<Result<void>(const ScannedBatch&)> each) {
+  IdentifierWriter writer(*disk, std::move(path), codec, 0);
+  while (!scan->is_done()) {
+    const std::optional<ScannedBatch> batch = scan->Next();
+    if (!batch) {
+      if (writer.is_full()) CO_RETURN_IF_ERROR(co_await writer.Write());
+      CO_RETURN_IF_ERROR(co_await scan->Read());
+      continue;
+    }
+    if (each) CO_RETURN_IF_ERROR(each(*batch));
+    // An unidentified corrupt range may hide intact batches, so nothing is claimed about it.
+    if (batch->is_intact() || batch->is_identified) writer.Add(batch->identifier, true);
+  }
+  co_return co_await writer.SyncAndTrim();
+}
+
+void AddToFold(const ScannedBatch& batch, uint64_t interval, WallTime latest, SegmentFold& fold,
+               Indexes& indexes) {
+  if (batch.is_intact()) return fold.Add(batch.header, interval, &indexes);
+  fold.end = std::max(fold.end, batch.identifier.base);
+  AssumeTimestamp(fold, batch.identifier.end, latest);
+  fold.end = batch.identifier.end;
+  fold.bytes += batch.identifier.size;
+  fold.bytes_since_entry += batch.identifier.size;
+}
+
+void AddToProducers(const ScannedBatch& batch, Offset start, ProducerSnapshot& producers) {
+  const Identifier& range = batch.identifier;
+  if (batch.is_intact()) return producers.Apply(batch.header, batch.bytes);
+  if (range.end <= start) return producers.transactions.MissDeleted();
+  if (range.base < range.end) producers.transactions.Miss(range.base);
 }
 
 void AssumeTimestamp(SegmentFold& fold, Offset to, WallTime latest) {
@@ -129,52 +186,34 @@ host::Task<Result<void>> SaveIndexes(host::Disk& disk, std::string folder,
   co_return wrote;
 }
 
-host::Task<Result<FoundDamage>> LoadIndexes(host::Disk& disk, std::string folder,
-                                            SegmentPointer segment, uint64_t interval) {
-  if (segment->indexes) co_return FoundDamage();
-  auto read = co_await ReadIndexes(disk, folder, segment);
-  if (!read) co_return std::unexpected(read.error());
-  if (*read) co_return FoundDamage();
-  const Checkpoint::File file = segment->file;
-  const Offset base = file.fold.base;
-  std::string path = folder + "/" + RecordsName(base);
-  LOG(WARNING) << "making the indexes of " << path << " anew";
-  auto records = co_await OpenFile(disk, path, host::OpenMode::kRead);
-  if (!records) co_return std::unexpected(records.error());
-  SegmentFold fold(base);
-  auto indexes = std::make_shared<Indexes>(base);
-  auto end = co_await Scan(
-      *records, path, 0, file.fold.bytes, BatchRun::Check::kHeaders,
-      [&](const BatchHeader& header, uint64_t) -> std::string {
-        std::string fault = OutOfPlace(header, base, fold.end);
-        if (fault.empty() && header.end_offset() > file.fold.end) {
-          fault = "it belongs to another file";
-        }
-        return fault;
-      },
-      [&](BatchHeader header, std::string_view batch) {
-        if (!records::ParseBatch(batch)) header.max_timestamp = file.fold.largest;
-        fold.Add(header, interval, indexes.get());
-      });
-  if (!end) co_return std::unexpected(end.error());
-  FoundDamage damage;
-  if (!end->fault.empty()) {
-    damage = DamageAt(path, end->position, fold.end, file.fold.end, end->fault);
-    AssumeTimestamp(fold, file.fold.end, file.fold.largest);
-    fold.first_timestamp = file.fold.first_timestamp;
-  }
-  if (segment->indexes) co_return std::move(damage);
-  if (file.fold.last_time_entry == file.fold.largest) fold.Finish(*indexes);
-  // What is damaged is still there: the file ends where it did.
-  fold.end = std::max(fold.end, file.fold.end);
-  fold.bytes = file.fold.bytes;
+host::Task<Result<Damages>> LoadIndexes(host::Disk& disk, std::string folder,
+                                        SegmentPointer segment, uint64_t interval) {
+  Damages damages;
+  if (segment->indexes) co_return damages;
+  CO_ASSIGN_OR_RETURN(const bool has_read, co_await ReadIndexes(disk, folder, segment));
+  if (has_read) co_return damages;
+  const SegmentFold listed = segment->file.fold;
+  CO_ASSIGN_OR_RETURN(SegmentScan scan, co_await OpenScan(&disk, folder, segment, {}));
+  LOG(WARNING) << "making the indexes of " << scan.path() << " anew";
+  SegmentFold fold(listed.base);
+  auto indexes = std::make_shared<Indexes>(listed.base);
+  CO_RETURN_IF_ERROR(co_await scan.ForEach([&](const ScannedBatch& batch) {
+    if (!batch.is_intact()) damages.Add(scan.DamageOf(batch));
+    AddToFold(batch, interval, listed.largest, fold, *indexes);
+    return true;
+  }));
+  if (segment->indexes) co_return damages;
+  if (listed.last_time_entry == listed.largest) fold.Finish(*indexes);
+  fold.first_timestamp = listed.first_timestamp;
+  fold.end = listed.end;
+  fold.bytes = listed.bytes;
   segment->file.fold = fold;
   segment->indexes = indexes;
-  // Incomplete indexes are not saved, so that they are built again after the repair.
-  if (damage) co_return std::move(damage);
-  auto saved = co_await SaveIndexes(disk, folder, indexes, &segment->file);
-  if (!saved) co_return std::unexpected(saved.error());
-  co_return std::move(damage);
+  // Incomplete indexes are not saved, so that they are built again if the file is put back.
+  if (damages.empty()) {
+    CO_RETURN_IF_ERROR(co_await SaveIndexes(disk, folder, indexes, &segment->file));
+  }
+  co_return damages;
 }
 
 }  // namespace weir::log

@@ -2,13 +2,18 @@
 // One segment as a log holds it: what is known of it, and its indexes while they are in memory.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
 #include "common/host/disk.h"
 #include "common/host/task.h"
 #include "storage/log/checkpoint.h"
+#include "storage/log/damages.h"
+#include "storage/log/identifier_writer.h"
 #include "storage/log/log.h"
+#include "storage/log/producer_snapshot.h"
+#include "storage/log/segment_scan.h"
 
 namespace weir::log {
 
@@ -30,6 +35,8 @@ struct Segment {
   Checkpoint::File file;
   // Of all its batches; without them, their files hold what `file.fold` says.
   std::shared_ptr<Indexes> indexes;
+  // Only of the active segment, once that has been written to.
+  std::shared_ptr<IdentifierWriter> identifiers;
   // When its first batch was written, as far as is known.
   WallTime created;
 };
@@ -46,18 +53,39 @@ host::Task<Result<void>> SaveIndexes(host::Disk& disk, std::string folder,
 // Puts the checksums of the first entries, as many as `file->fold` says, into `file`.
 void SetChecksums(const Indexes& indexes, Checkpoint::File* file);
 
-// What was wrong with the records where their indexes were made anew; nothing where nothing was.
-using FoundDamage = std::optional<Damage>;
-
 // Brings the indexes into memory: from their files, or else, batch by batch, from the records.
-host::Task<Result<FoundDamage>> LoadIndexes(host::Disk& disk, std::string folder,
-                                            SegmentPointer segment, uint64_t interval);
+// Returns the corruption that it came across.
+host::Task<Result<Damages>> LoadIndexes(host::Disk& disk, std::string folder,
+                                        SegmentPointer segment, uint64_t interval);
+
+// Returns null if the file is missing.
+host::Task<Result<FilePointer>> OpenIdentifiers(host::Disk* disk, std::string folder, Offset base);
+
+// Of the segment as far as it is written now. Either file may be null.
+SegmentScan ScanOf(const std::string& folder, const Segment& segment, FilePointer records,
+                   FilePointer identifiers, ScanOptions options);
+// The same with files of its own.
+host::Task<Result<SegmentScan>> OpenScan(host::Disk* disk, std::string folder,
+                                         SegmentPointer segment, ScanOptions options);
+
+std::shared_ptr<IdentifierWriter> NewIdentifierWriter(host::Disk& disk, const std::string& folder,
+                                                      Offset base, uint64_t slot);
+// Lets `writer` continue the segment's own file behind the batch.
+void Follow(const ScannedBatch& batch, IdentifierWriter& writer, bool is_essential);
+
+// Writes a new, synced file with the identifiers of all that is scanned. `each` can refuse a batch.
+host::Task<Result<void>> WriteIdentifiers(
+    host::Disk* disk, SegmentScan* scan, std::string path, IdentifierCodec codec,
+    std::function<Result<void>(const ScannedBatch&)> each = nullptr);
+
+// Adds the batch or the corrupt range. The latter counts as written at `latest`.
+void AddToFold(const ScannedBatch& batch, uint64_t interval, WallTime latest, SegmentFold& fold,
+               Indexes& indexes);
+// Applies the batch to the producer state of a log that begins at `start`, or notes that it lacks.
+void AddToProducers(const ScannedBatch& batch, Offset start, ProducerSnapshot& producers);
 
 // Takes the corrupt batches from the fold's end to `to` for as recent as `latest`. A timestamp that
 // is too low would outlast their repair: retention would delete them early, and a search miss them.
 void AssumeTimestamp(SegmentFold& fold, Offset to, WallTime latest);
-
-// Where `position` of a file is damaged, and which records are lost by it.
-Damage DamageAt(std::string path, uint64_t position, Offset from, Offset to, std::string what);
 
 }  // namespace weir::log

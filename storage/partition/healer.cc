@@ -12,6 +12,7 @@
 #include "proto/node/replication.pb.h"
 #include "storage/partition/partition.h"
 #include "storage/partition/proto_ids.h"
+#include "storage/partition/words.h"
 
 namespace weir::partition {
 namespace {
@@ -20,7 +21,7 @@ constexpr Duration kBackoff = std::chrono::milliseconds(100);
 constexpr Duration kBackoffMax = std::chrono::seconds(30);
 constexpr size_t kCopyBytes = 1 << 20;
 constexpr Duration kCopyTimeout = std::chrono::seconds(10);
-// Nothing under way takes as long, unless the partition went away with it.
+// Rewriting a segment does not take as long, unless the partition went away with it.
 constexpr Duration kRoundMax = std::chrono::seconds(60);
 
 }  // namespace
@@ -78,25 +79,20 @@ void Healer::Begin() {
   Partition* partition = find_(*present_);
   // What failed is looked at again when it is opened again.
   if (!partition || partition->failure()) return Leave();
-  partition->shared_log().Diagnose(
-      InRound([this](Result<std::optional<log::Damage>> damage) { Diagnosed(std::move(damage)); }));
-}
-
-void Healer::Diagnosed(Result<std::optional<log::Damage>> damage) {
-  Partition* partition = find_(*present_);
-  if (!partition) return Leave();
-  if (!damage) return Later(damage.error().message);
-  if (!*damage) {
+  log::Log* log = partition->settled_log();
+  if (log == nullptr) return Later("its log is being opened, cut or closed");
+  if (log->damages().empty()) {
     LOG(INFO) << *present_ << " is whole";
     // Idempotent producers may be waiting for the log to fold the repaired batches.
     partition->Upkeep(std::nullopt);
     return Leave();
   }
-  if (partition->shared_log().IsUploaded(**damage)) return Discard(*partition, **damage);
-  if ((*damage)->bytes == 0) {
-    return Later((*damage)->file + " has no place for what it lost until the log is opened again");
-  }
-  Ask(*partition, **damage);
+  const log::Damage damage = log->damages().front();
+  if (partition->shared_log().IsUploaded(damage)) return Discard(*partition, damage);
+  log->Repair(std::bind_front(Fetch, std::weak_ptr(self_), round_),
+              InRound([this](const Result<void>& repaired) {
+                repaired ? Begin() : Later(repaired.error().message);
+              }));
 }
 
 void Healer::Discard(Partition& partition, const log::Damage& damage) {
@@ -107,60 +103,71 @@ void Healer::Discard(Partition& partition, const log::Damage& damage) {
                                  }));
 }
 
-void Healer::Ask(Partition& partition, const log::Damage& damage) {
-  const auto epoch = partition.shared_log().epoch();
-  const Offset from = std::max(damage.from, partition.log()->start());
-  const auto holders = partition.shared_log().HoldersOf(from, damage.to);
-  if (!epoch || holders.empty()) return Later("no other replica is known to hold it now");
-  const NodeId holder = holders[wards_.at(*present_).asked++ % holders.size()];
-  auto endpoint = endpoint_of_(holder);
-  if (!endpoint) return Later("nobody knows where the other replica is");
+host::Task<Result<Bytes>> Healer::Fetch(std::weak_ptr<Healer*> healer, uint64_t round, Offset from,
+                                        Offset to) {
+  const auto find = [&]() -> Partition* {
+    const auto alive = healer.lock();
+    return alive && (*alive)->round_ == round ? (*alive)->find_(*(*alive)->present_) : nullptr;
+  };
+  Error failure{Error::Kind::kUnavailable, "no other replica is known to hold it now"};
+  const auto epoch = find() ? find()->shared_log().epoch() : std::nullopt;
+  if (!epoch) co_return std::unexpected(failure);
+  for (const NodeId holder : find()->shared_log().HoldersOf(from, to)) {
+    Healer* self = *healer.lock();
+    self->timer_.Set(self->host_.clock.Now() + kRoundMax);
+    auto copied = co_await host::Await<Result<Bytes>>(
+        [&](auto done) { self->Copy(holder, *epoch, from, to, std::move(done)); });
+    // Both logs must still be the leader's, or the front of it.
+    if (!find() || find()->shared_log().epoch() != epoch) {
+      co_return Fail(Error::Kind::kUnavailable, "another leads since it was copied");
+    }
+    if (copied) {
+      self->mended_bytes_ += copied->size();
+      LOG_EVERY_T(INFO, 1) << *self->present_ << ": damaged bytes are replaced by those of node "
+                           << holder;
+      co_return copied;
+    }
+    if (failure.kind == Error::Kind::kUnavailable) failure = copied.error();
+  }
+  co_return std::unexpected(failure);
+}
+
+void Healer::Copy(NodeId holder, LeaderEpoch epoch, Offset from, Offset to,
+                  Callback<void(Result<Bytes>)> done) {
+  const std::string source = "node " + std::to_string(holder.value());
+  const auto endpoint = endpoint_of_(holder);
+  if (!endpoint) {
+    return AnswerLater<Result<Bytes>>(
+        host_.strand, std::move(done),
+        Fail(Error::Kind::kUnavailable, "nobody knows where " + source + " is"));
+  }
   node::v1::CopyRequest request;
   request.set_cluster_id(cluster_().ToBytes());
   PutId(*present_, &request);
-  request.set_leader_epoch(epoch->value());
+  request.set_leader_epoch(epoch.value());
   request.set_from(from.value());
-  request.set_to(damage.to.value());
+  request.set_to(to.value());
   request.set_max_bytes(static_cast<int32_t>(kCopyBytes));
   host_.network.Call(
       *endpoint, node::v1::Replication::kCopy, {Bytes::FromString(request.SerializeAsString())},
       kCopyTimeout,
-      InRound([this, holder, epoch = *epoch](const host::CallStatus& status, const Bytes& message) {
-        Copied(epoch, holder, status, message);
-      }));
-}
-
-void Healer::Copied(LeaderEpoch epoch, NodeId from, const host::CallStatus& status,
-                    const Bytes& message) {
-  Partition* partition = find_(*present_);
-  if (!partition) return Leave();
-  const std::string source = "node " + std::to_string(from.value());
-  if (!status.ok()) return Later(source + " has none for it: " + status.message);
-  node::v1::CopyResponse header;
-  auto records = codec::SplitPayload(message, node::v1::CopyResponse::kRecordsFieldNumber, &header);
-  if (!records) return Later(source + " answers what is no CopyResponse");
-  const size_t bytes = records->size();
-  partition->shared_log().Mend(
-      epoch, std::move(*records),
-      InRound([this, from, bytes](Result<void> mended) { Mended(from, bytes, mended); }));
-}
-
-void Healer::Mended(NodeId from, size_t bytes, const Result<void>& mended) {
-  if (!mended) {
-    return Later("the repair with the batches of node " + std::to_string(from.value()) +
-                 " has failed: " + mended.error().message);
-  }
-  mended_bytes_ += bytes;
-  LOG(INFO) << *present_ << ": " << bytes << " damaged bytes are replaced by those of node "
-            << from;
-  Ward& ward = wards_.at(*present_);
-  // The same holder is asked next. The backoff stays, because a later failure may undo this piece.
-  --ward.asked;
-  // Others have their turn between two ranges.
-  ward.due = host_.clock.Now();
-  ++round_;
-  present_.reset();
-  ServeNext();
+      [source, done = std::move(done)](const host::CallStatus& status,
+                                       const Bytes& message) mutable {
+        if (!status.ok()) {
+          // A replica that lacks these batches may still have the next ones.
+          const ErrorCode code = edge::ToRefusal(status).code;
+          const bool lacks_them =
+              code == ErrorCode::kKafkaStorageError || code == ErrorCode::kOffsetOutOfRange;
+          return done(Fail(lacks_them ? Error::Kind::kCorrupt : Error::Kind::kUnavailable,
+                           source + " has none for it: " + status.message));
+        }
+        node::v1::CopyResponse header;
+        auto records =
+            codec::SplitPayload(message, node::v1::CopyResponse::kRecordsFieldNumber, &header);
+        if (!records)
+          return done(Fail(Error::Kind::kUnavailable, source + " sends no CopyResponse"));
+        done(*std::move(records));
+      });
 }
 
 void Healer::Later(const std::string& complaint) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mends what is damaged on this node, from the replicas of other nodes: one range of one partition
+// Mends what is damaged on this node, from the replicas of other nodes: one partition
 // at a time, so that it costs others little. What cannot be mended now is tried again, ever less
 // often; until then the partition refuses what is damaged, and serves the rest.
 //
@@ -15,6 +15,7 @@
 #include "common/base/ids.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
+#include "common/host/task.h"
 #include "proto/node/replication.pb.h"
 #include "storage/log/damage.h"
 
@@ -48,19 +49,18 @@ class Healer {
   struct Ward {
     Instant due;
     Duration backoff{};
-    // Asks one holder after the other.
-    size_t asked = 0;
     // As it was said last, so that it is not said again and again.
     std::string complaint;
   };
 
   void ServeNext();
   void Begin();
-  void Diagnosed(Result<std::optional<log::Damage>> damage);
   void Discard(Partition& partition, const log::Damage& damage);
-  void Ask(Partition& partition, const log::Damage& damage);
-  void Copied(LeaderEpoch epoch, NodeId from, const host::CallStatus& status, const Bytes& message);
-  void Mended(NodeId from, size_t bytes, const Result<void>& mended);
+  // A log::BatchSource, which asks one replica after the other.
+  static host::Task<Result<Bytes>> Fetch(std::weak_ptr<Healer*> healer, uint64_t round, Offset from,
+                                         Offset to);
+  void Copy(NodeId holder, LeaderEpoch epoch, Offset from, Offset to,
+            Callback<void(Result<Bytes>)> done);
   // The present ward is left for now.
   void Later(const std::string& complaint);
   void Leave();
@@ -78,6 +78,8 @@ class Healer {
   uint64_t mended_bytes_ = 0;
   // When the next ward is due, or an answer overdue.
   host::DeadlineTimer timer_;
+  // A log may still be repairing when this is gone.
+  std::shared_ptr<Healer*> self_ = std::make_shared<Healer*>(this);
   Lifetime lifetime_;
 };
 

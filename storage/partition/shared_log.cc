@@ -6,30 +6,11 @@
 #include "storage/partition/words.h"
 
 namespace weir::partition {
-namespace {
-
-std::unexpected<Error> NotNow(const char* why) { return Fail(Error::Kind::kUnavailable, why); }
-
-}  // namespace
 
 std::vector<NodeId> SharedLog::HoldersOf(Offset from, Offset to) const {
   if (!epoch()) return {};
-  if (replica_.leading) return replica_.rules->HoldersOf(from, to);
+  if (replica_.rules->leads()) return replica_.rules->HoldersOf(from, to);
   return {replica_.rules->assignment().leader};
-}
-
-void SharedLog::Diagnose(Callback<void(Result<std::optional<log::Damage>>)> done) {
-  using Found = Result<std::optional<log::Damage>>;
-  const LocalReplica& r = replica_;
-  if (r.log && !r.is_busy() && !r.is_closing && !r.failure) return r.log->Diagnose(std::move(done));
-  AnswerLater<Found>(r.host.strand, std::move(done),
-                     NotNow("its log is being opened, cut or closed"));
-}
-
-void SharedLog::Mend(LeaderEpoch in, Bytes batches, Callback<void(Result<void>)> done) {
-  if (epoch() == in) return replica_.log->Mend(std::move(batches), std::move(done));
-  AnswerLater<Result<void>>(replica_.host.strand, std::move(done),
-                            NotNow("another leads since it was copied"));
 }
 
 bool SharedLog::IsUploaded(const log::Damage& damage) const {

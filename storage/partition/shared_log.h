@@ -18,12 +18,8 @@ class SharedLog {
 
   // In which it is shared; nothing where that is not known.
   std::optional<LeaderEpoch> epoch() const { return replica_.shared_epoch(); }
-  // As log::Log::Diagnose.
-  void Diagnose(Callback<void(Result<std::optional<log::Damage>>)> done);
   // The nodes whose logs hold [from, to) as this one does, or did.
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
-  // What the log of another node holds that shares the leader's in `epoch`, as this one must.
-  void Mend(LeaderEpoch epoch, Bytes batches, Callback<void(Result<void>)> done);
   // Whether the bucket has the damaged records, so that the log can do without its own copy.
   bool IsUploaded(const log::Damage& damage) const;
   // Deletes the local log up to the end of a damage that IsUploaded.

@@ -9,8 +9,8 @@ namespace {
 
 constexpr size_t kDigits = 20;
 // In the order of FileKind, and of FileStage.
-constexpr std::array<std::string_view, 5> kKinds = {".log", ".index", ".timeindex", ".snapshot",
-                                                    ".txnindex"};
+constexpr std::array<std::string_view, 6> kKinds = {".log",      ".index",    ".timeindex",
+                                                    ".snapshot", ".txnindex", ".batchindex"};
 constexpr std::array<std::string_view, 5> kStages = {"", ".cleaned", ".mended", ".swap",
                                                      ".deleted"};
 

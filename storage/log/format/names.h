@@ -11,7 +11,14 @@
 
 namespace weir::log {
 
-enum class FileKind { kRecords, kOffsetIndex, kTimeIndex, kProducers, kTransactionIndex };
+enum class FileKind {
+  kRecords,
+  kOffsetIndex,
+  kTimeIndex,
+  kProducers,
+  kTransactionIndex,
+  kIdentifiers
+};
 
 // Steps of a file's life beside the plain one: written by compaction to replace others, or to
 // replace one that is damaged; about to replace them; to be removed soon.
@@ -38,6 +45,9 @@ inline std::string TimeIndexName(Offset base) {
 }
 inline std::string TransactionIndexName(Offset base) {
   return FileName{base, FileKind::kTransactionIndex}.ToString();
+}
+inline std::string IdentifiersName(Offset base) {
+  return FileName{base, FileKind::kIdentifiers}.ToString();
 }
 // Of what is to replace segments, the first of which begins at `base`.
 inline std::string CleanedName(Offset base) {

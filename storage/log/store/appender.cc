@@ -12,13 +12,6 @@ namespace weir::log {
 
 using records::BatchHeader;
 
-namespace {
-
-// A gap counts as this much towards the next checkpoint, which keeps the tail index small.
-constexpr uint64_t kBytesPerGap = 8 << 10;
-
-}  // namespace
-
 Appender::Appender(LogState& log, SegmentFiles& files, Syncer& syncer,
                    RecoveryPoint& recovery_point, uint64_t unmarked_bytes)
     : log_(log),
@@ -33,16 +26,13 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   Ends& ends = log_.ends;
   CHECK_GE(header.base_offset, ends.end);
   CHECK_EQ(SizeOf(pieces), header.size());
-  if (header.base_offset > ends.end) {
-    has_gap_ = is_tail_index_stale_ = true;
-    log_.gaps.Add(ends.end, header.base_offset);
-    unmarked_bytes_ += kBytesPerGap;
-  }
-  if (header.leader_epoch != log_.folds.epochs.latest()) is_tail_index_stale_ = true;
+  log_.may_have_gaps |= header.base_offset > ends.end;
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
+  pending.is_essential = std::exchange(is_first_, false) || header.base_offset > ends.end ||
+                         header.leader_epoch != log_.folds.epochs.latest();
   if (planned_.bytes == 0) {
     pending.begins = true;
-    // Recovery closes a corrupt segment without a checkpoint, and a repair needs one.
+    // A truncation can leave closed segments above the recovery point.
     if (!log_.segments.empty() && !recovery_point_.IsCurrent()) {
       pending.rolls = std::make_shared<const Folds>(log_.folds);
     }
@@ -73,7 +63,6 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
 void Appender::BeginBelowStart(Offset base) {
   log_.ends.end = base;
   log_.folds.epochs.TruncateTo(base);
-  log_.gaps.TruncateTo(base);
 }
 
 void Appender::BeginPlanned(Offset base, WallTime now) {
@@ -90,10 +79,7 @@ void Appender::BeginPlanned(Offset base, WallTime now) {
 }
 
 void Appender::PlanFromFiles() {
-  const Offset end = log_.ends.end;
-  log_.gaps.TruncateTo(end);
-  if (!log_.segments.empty()) log_.gaps.Add(log_.segments.back()->end(), end);
-  is_tail_index_stale_ = true;
+  is_first_ = true;
   BeginPlanned(log_.ends.end, log_.host.clock.WallNow());
   if (!log_.segments.has_active()) return;
   planned_ = log_.segments.back()->file.fold;
@@ -120,6 +106,11 @@ host::Task<void> Appender::Loop() {
     if (log_.turns.is_abandoned()) break;
     syncer_.TellDurable();
     if (log_.turns.is_abandoned()) break;
+    const auto identifiers = log_.segments.back()->identifiers;
+    if (!identifiers->is_full()) continue;
+    wrote = co_await identifiers->Write();
+    if (log_.turns.is_abandoned()) break;
+    if (!wrote) log_.Fail(wrote.error());
   }
   busy.End();
   // The journal asks once. It may have asked while the last batch was on its way, or a roll was
@@ -145,19 +136,19 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
     auto started = co_await StartSegment(group.front().header.base_offset, group.front().rolls);
     if (!started) co_return started;
   }
-  if (LacksGapsMarker()) {
-    if (auto marked = co_await recovery_point_.EnsureGapsMarker(); !marked) co_return marked;
-  }
-  CO_RETURN_IF_ERROR(co_await UpdateTailIndex());
   auto file = co_await files_.Active();
   if (!file) co_return std::unexpected(file.error());
+  SegmentPointer segment = log_.segments.back();
+  const std::shared_ptr<IdentifierWriter> identifiers = segment->identifiers;
   Pieces pieces;
   uint64_t bytes = 0;
   for (Pending& pending : group) {
+    identifiers->Add(Identifier::Of(pending.header, segment->bytes() + bytes),
+                     pending.is_essential);
     bytes += pending.header.size();
     for (Bytes& piece : pending.pieces) pieces.push_back(std::move(piece));
   }
-  SegmentPointer segment = log_.segments.back();
+  if (identifiers->has_unwritten_essential()) CO_RETURN_IF_ERROR(co_await identifiers->Write());
   auto wrote = co_await WriteFile(*file, segment->bytes(), std::move(pieces), NextHint());
   if (!wrote) {
     co_return std::unexpected(wrote.error().While("writing " + log_.RecordsPath(segment->base())));
@@ -167,6 +158,7 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
     fold.Add(pending.header, log_.options.index_interval_bytes, segment->indexes.get());
     if (pending.marks) recovery_point_.Move({fold, pending.marks});
   }
+  identifiers->BatchesWritten();
   segment->file.written_at = log_.host.clock.WallNow();
   log_.ends.written = segment->end();
   CHECK_LE(log_.ends.written, log_.ends.end);
@@ -179,20 +171,6 @@ host::WriteHint Appender::NextHint() const {
   if (log_.options.is_background) return host::WriteHint::kBackground;
   if (!log_.options.flush) return host::WriteHint::kLazy;
   return is_follower_ ? host::WriteHint::kUnread : host::WriteHint::kNone;
-}
-
-bool Appender::LacksGapsMarker() const {
-  return (has_gap_ || log_.options.compacted) && !recovery_point_.has_gaps_marker();
-}
-
-// It also describes the batches that are still pending.
-host::Task<Result<void>> Appender::UpdateTailIndex() {
-  if (!std::exchange(is_tail_index_stale_, false)) co_return Result<void>();
-  TailIndex index{log_.gaps, log_.folds.epochs};
-  if (const auto& saved = recovery_point_.checkpoint()) {
-    index.epochs.DropBefore(recovery_point_.lagging_end().value_or(saved->end));
-  }
-  co_return co_await log_.tail_index.Write(std::move(index));
 }
 
 host::Task<Result<void>> Appender::StartSegment(Offset base, FoldsPointer rolls) {
@@ -212,17 +190,20 @@ host::Task<Result<void>> Appender::MakeSegment(Offset base, FoldsPointer rolls) 
   Result<void> done;
   if (rolls) done = co_await recovery_point_.Roll(*rolls);
   if (done) done = co_await recovery_point_.EnsureFolder();
-  if (done && LacksGapsMarker()) done = co_await recovery_point_.EnsureGapsMarker();
   const std::optional<Checkpoint>& checkpoint = recovery_point_.checkpoint();
   if (done && checkpoint && checkpoint->end > base) {
     done = co_await recovery_point_.Write(recovery_point_.CheckpointOf(base),
                                           RecoveryPoint::Names::kSynced);
   }
-  // A new index's name is synced together with the segment's.
-  if (done) done = co_await UpdateTailIndex();
+  // Otherwise recovery would take a gap between two segments for a lost file.
+  if (done && checkpoint && log_.may_have_gaps &&
+      !(checkpoint->facts && checkpoint->facts->may_have_gaps)) {
+    done = co_await recovery_point_.Write(*checkpoint, RecoveryPoint::Names::kSynced);
+  }
   if (!done) co_return done;
   host::Disk& disk = log_.host.disk;
-  auto file = co_await OpenFile(disk, log_.RecordsPath(base), host::OpenMode::kCreate);
+  auto file = co_await OpenFile(disk, log_.Path(IdentifiersName(base)), host::OpenMode::kCreate);
+  if (file) file = co_await OpenFile(disk, log_.RecordsPath(base), host::OpenMode::kCreate);
   if (file && !PLANTED_BUG("log: the name of a segment is not synced")) {
     done = co_await SyncFolderNames(disk, log_.folder);
   }
@@ -230,6 +211,7 @@ host::Task<Result<void>> Appender::MakeSegment(Offset base, FoldsPointer rolls) 
   if (!done) co_return done;
   auto segment = std::make_shared<Segment>(base);
   segment->created = segment->file.written_at = log_.host.clock.WallNow();
+  segment->identifiers = NewIdentifierWriter(disk, log_.folder, base, 0);
   log_.segments.Begin(std::move(segment));
   files_.SetActive(std::move(*file));
   co_return done;
@@ -270,6 +252,20 @@ host::Task<Result<void>> Appender::CloseActive() {
   // What asked meanwhile for a sync does not ask again.
   syncer_.Start();
   co_return sealed;
+}
+
+host::Task<Result<void>> Appender::CloseSoon() {
+  co_await log_.turns.BeforeArranging();
+  if (log_.turns.IsOver()) co_return log_.Over();
+  if (!Rests() || log_.turns.HasChanges()) {
+    wants_roll_ = true;
+    co_return Result<void>();
+  }
+  Turns::Busy busy(log_.turns, Work::kArrange);
+  auto closed = co_await CloseActive();
+  busy.End();
+  recovery_point_.Start();
+  co_return closed;
 }
 
 void Appender::Mark() {

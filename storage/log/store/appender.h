@@ -40,8 +40,8 @@ class Appender {
   bool IsOverdue() const;
   // Closes the active segment. What is appended meanwhile begins another, and waits to be written.
   host::Task<Result<void>> CloseActive();
-  // The next batch begins another segment.
-  void RollSoon() { wants_roll_ = true; }
+  // The same if the log is at rest. Otherwise the next batch begins another segment.
+  host::Task<Result<void>> CloseSoon();
   // The recovery point is to move to about here.
   void Mark();
 
@@ -57,6 +57,8 @@ class Appender {
     FoldsPointer rolls;
     // The recovery point may move behind it: the folds with it.
     FoldsPointer marks;
+    // As in IdentifierWriter::Add.
+    bool is_essential = false;
   };
 
   void BeginPlanned(Offset base, WallTime now);
@@ -64,8 +66,6 @@ class Appender {
   std::vector<Pending> TakeGroup();
   host::Task<Result<void>> WriteGroup(std::vector<Pending> group);
   host::WriteHint NextHint() const;
-  bool LacksGapsMarker() const;
-  host::Task<Result<void>> UpdateTailIndex();
   host::Task<Result<void>> StartSegment(Offset base, FoldsPointer rolls);
   host::Task<Result<void>> MakeSegment(Offset base, FoldsPointer rolls);
 
@@ -83,9 +83,8 @@ class Appender {
   bool wants_mark_ = false;
   bool wants_roll_ = false;
   uint64_t unmarked_bytes_;
-  // Offsets are missing before a batch that was added.
-  bool has_gap_ = false;
-  bool is_tail_index_stale_ = true;
+  // The next batch is the first since the log was opened or cut.
+  bool is_first_ = true;
   bool is_follower_ = false;
 };
 

@@ -7,65 +7,8 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
-#include "storage/log/scan.h"
-#include "storage/log/store/damage_search.h"
 
 namespace weir::log {
-
-using records::BatchHeader;
-using records::BatchRun;
-
-namespace {
-
-struct BatchVisitor {
-  EachBatch each;
-  TakenBatch taken;
-  std::function<void(const Damage&)> skipped;
-};
-
-// As Scan, but it passes over the file's diagnosed damage.
-host::Task<Result<ScanEnd>> ScanAround(FilePointer file, std::string path, uint64_t from,
-                                       uint64_t to, std::vector<Damage> damages,
-                                       BatchVisitor visitor) {
-  const auto scan_to = [&](uint64_t end) {
-    return Scan(file, path, from, end, BatchRun::Check::kHeaders, visitor.each, visitor.taken);
-  };
-  for (const Damage& damage : damages) {
-    if (damage.file != path || damage.position + damage.bytes <= from) continue;
-    auto scanned = co_await scan_to(damage.position);
-    if (!scanned || !scanned->fault.empty()) co_return scanned;
-    visitor.skipped(damage);
-    from = damage.position + damage.bytes;
-  }
-  co_return co_await scan_to(to);
-}
-
-host::Task<Result<std::shared_ptr<const Indexes>>> Loaded(std::shared_ptr<const Indexes> indexes) {
-  co_return indexes;
-}
-
-// Where to scan from for `offset`. The batch's offset comes from the index, so that a scan can
-// verify the one in its header.
-host::Task<Result<WholeBatch>> IndexedBatchBefore(FilePointer file,
-                                                  std::shared_ptr<const Indexes> indexes,
-                                                  Offset base, Offset offset) {
-  const uint64_t position = base < offset ? indexes->offsets.Floor(offset) : 0;
-  const std::optional<Offset> last = indexes->offsets.LastOf(position);
-  if (!last) co_return WholeBatch{position, base};
-  const auto bytes = co_await ReadFile(file, position, records::kHeaderBytes);
-  if (!bytes) co_return std::unexpected(bytes.error());
-  const auto header = records::ParseHeader(bytes->view());
-  if (!header) co_return WholeBatch{position, base};
-  co_return WholeBatch{position, std::max(base, *last - int64_t{header->last_offset_delta})};
-}
-
-bool IsDamaged(const std::vector<Damage>& damages, uint64_t position) {
-  return std::ranges::any_of(damages, [&](const Damage& damage) {
-    return damage.position <= position && position < damage.position + damage.bytes;
-  });
-}
-
-}  // namespace
 
 host::Task<Result<void>> Cutter::Cut(Offset end) {
   if (end >= log_.ends.end) co_return Result<void>();
@@ -76,11 +19,8 @@ host::Task<Result<void>> Cutter::Cut(Offset end) {
   const size_t index = segments.empty() ? 0 : segments.IndexOf(end);
   // Where all files are lost, there is nothing to cut.
   Result<Part> kept = Part{.segment = std::make_shared<Segment>(end), .end = end};
-  if (!segments.empty()) kept = co_await VerifiedPartBelow(segments.all()[index], end);
+  if (!segments.empty()) kept = co_await PartBelow(segments.all()[index], end);
   if (!kept) co_return std::unexpected(kept.error());
-  LOG_IF(WARNING, kept->end < end && kept->unverified_from)
-      << log_.folder << " is cut at offset " << kept->end << ": no intact batch ends at " << end;
-  for (const Damage& damage : kept->damages) log_.Report(damage);
   const SegmentPointer part = kept->segment;
   // Of a batch that the start divides, nothing is left.
   const Offset cut = std::max(kept->end, log_.ends.start);
@@ -96,9 +36,8 @@ host::Task<Result<void>> Cutter::Cut(Offset end) {
   }
   if (writers.transactions.facts().unsure_from >= cut) writers.transactions.EndDoubt();
   if (!PLANTED_BUG("log: epochs outlive a cut")) log_.folds.epochs.TruncateTo(cut);
-  log_.damages.CutTo(cut);
+  log_.damages.Remove(cut, Offset::Max());
   if (auto less = co_await ClaimLess(part, cut); !less) co_return less;
-  CO_RETURN_IF_ERROR(co_await log_.tail_index.Sync());
   if (auto files = co_await CutFiles(index, part); !files) co_return files;
   log_.folds.producers = std::move(writers.producers);
   log_.folds.transactions = std::move(writers.transactions);
@@ -113,74 +52,47 @@ void Cutter::EndAt(Offset end) {
   appender_.PlanFromFiles();
 }
 
-// A corrupt header looks like a gap, and nothing would reveal it once the next batch is gone.
-host::Task<Result<Cutter::Part>> Cutter::VerifiedPartBelow(SegmentPointer segment, Offset end) {
-  auto part = co_await PartBelow(segment, end, {});
-  if (!part || !part->unverified_from) co_return part;
-  DamageSearch search(log_, files_, recovery_point_);
-  auto damages = co_await search.FindIn(segment, *part->unverified_from);
-  if (damages && damages->empty()) co_return part;
-  // The next scan may begin earlier.
-  if (damages) damages = co_await search.FindIn(segment, segment->base());
-  if (!damages) co_return std::unexpected(damages.error());
-  co_return co_await PartBelow(segment, end, *std::move(damages));
-}
-
-host::Task<Result<Cutter::Part>> Cutter::PartBelow(SegmentPointer segment, Offset end,
-                                                   std::vector<Damage> damages) {
-  if (auto loaded = co_await files_.Load(segment); !loaded)
-    co_return std::unexpected(loaded.error());
-  uint64_t limit = segment->bytes();
-  for (; !damages.empty() && damages.back().to > end; damages.pop_back()) {
-    limit = damages.back().position;
-    end = std::min(end, damages.back().from);
-  }
-  Part part{.segment = std::make_shared<Segment>(*segment), .end = end, .damages = damages};
+host::Task<Result<Cutter::Part>> Cutter::PartBelow(SegmentPointer segment, Offset end) {
+  CO_RETURN_IF_ERROR(co_await files_.Load(segment));
+  Part part{.segment = std::make_shared<Segment>(*segment), .end = end};
   part.segment->indexes = std::make_shared<Indexes>(*segment->indexes);
-  auto reader = co_await files_.Reader(segment);
-  if (!reader) co_return std::unexpected(reader.error());
   SegmentFold& fold = part.segment->file.fold;
   Indexes& indexes = *part.segment->indexes;
-  uint64_t from = fold.Rewind(indexes.offsets.Floor(end), indexes);
-  while (from > 0 && IsDamaged(damages, from)) from = fold.Rewind(from, indexes);
-  const std::optional<Offset> indexed = indexes.offsets.LastOf(from);
-  const WallTime largest = segment->file.fold.largest;
-  const Offset log_end = log_.ends.end;
-  // The boundary is the front of the batch that holds `end`, or the end of what is whole.
-  bool is_found = false;
-  bool is_contiguous = true;
-  auto scanned = co_await ScanAround(
-      *reader, log_.RecordsPath(segment->base()), from, limit, std::move(damages),
-      {.each = [&](const BatchHeader& header, uint64_t position) -> std::string {
-         const bool is_indexed = indexed && position == from;
-         is_contiguous &=
-             is_indexed ? header.last_offset() == *indexed : header.base_offset == fold.end;
-         if (header.end_offset() <= end) return OutOfPlace(header, fold.base, fold.end);
-         // No successor confirms the offset of the last batch, so a gap before it may be false.
-         const bool is_last = position + header.size() == limit && header.end_offset() == log_end;
-         part.end = std::min(end, is_last && !is_indexed ? fold.end : header.base_offset);
-         is_found = true;
-         return "the boundary";
-       },
-       .taken =
-           [&](BatchHeader header, std::string_view batch) {
-             // The time index already accounts for the batch at which the scan begins.
-             const WallTime assumed = indexed && fold.bytes == from ? fold.largest : largest;
-             if (!records::ParseBatch(batch)) header.max_timestamp = assumed;
-             fold.Add(header, log_.options.index_interval_bytes, &indexes);
-           },
-       .skipped =
-           [&](const Damage& damage) {
-             AssumeTimestamp(fold, damage.to, largest);
-             fold.bytes += damage.bytes;
-             fold.bytes_since_entry += damage.bytes;
-             fold.end = damage.to;
-           }});
-  if (!scanned) co_return std::unexpected(scanned.error());
-  if (!is_found || !is_contiguous || part.end < end)
-    part.unverified_from = indexed.value_or(fold.base);
-  if (!is_found && !scanned->fault.empty()) part.end = std::min(end, fold.end);
-  co_return std::move(part);
+  uint64_t position = indexes.offsets.Floor(end);
+  while (true) {
+    position = fold.Rewind(position, indexes);
+    CO_ASSIGN_OR_RETURN(const bool is_done, co_await Refold(segment, &part));
+    if (is_done) co_return part;
+  }
+}
+
+// Corrupt ranges below the end stay for a repair, because the batches behind them may be the last
+// intact copies.
+host::Task<Result<bool>> Cutter::Refold(SegmentPointer segment, Part* part) {
+  SegmentFold& fold = part->segment->file.fold;
+  Indexes& indexes = *part->segment->indexes;
+  const uint64_t from = fold.bytes;
+  CO_ASSIGN_OR_RETURN(SegmentScan scan, co_await files_.Scan(segment, {}));
+  CO_RETURN_IF_ERROR(co_await scan.MoveTo(from, indexes.offsets.LastOf(from).value_or(fold.base)));
+  while (!scan.identifiers().AdvanceTo({from, fold.base})) CO_RETURN_IF_ERROR(co_await scan.Read());
+  part->segment->identifiers = NewIdentifierWriter(log_.host.disk, log_.folder, fold.base,
+                                                   scan.identifiers().passed_slots());
+  bool has_begun = true;
+  CO_RETURN_IF_ERROR(co_await scan.ForEach([&](const ScannedBatch& batch) {
+    const Identifier& found = batch.identifier;
+    // The time index already accounts for the batch at an index entry, so that must be intact.
+    has_begun = batch.is_intact() || found.position != from || from == 0;
+    if (!has_begun) return false;
+    if (found.end > part->end) {
+      part->end = std::min(part->end, found.base);
+      return false;
+    }
+    if (!batch.is_intact()) log_.Report(scan.DamageOf(batch));
+    AddToFold(batch, log_.options.index_interval_bytes, segment->file.fold.largest, fold, indexes);
+    Follow(batch, *part->segment->identifiers, false);
+    return true;
+  }));
+  co_return has_begun;
 }
 
 // The checkpoint says that what goes now is there.
@@ -221,9 +133,13 @@ host::Task<Result<void>> Cutter::CutFiles(size_t segment, SegmentPointer part) {
     segments.CloseActive();
     co_return Result<void>();
   }
+  // The identifiers go first. Otherwise they would say that the truncated batches are lost.
+  if (!PLANTED_BUG("log: identifiers outlive a truncation")) {
+    CO_RETURN_IF_ERROR(co_await part->identifiers->SyncAndTrim());
+  }
   if (part->bytes() < segments.back()->bytes()) {
     const std::string path = log_.RecordsPath(part->base());
-    auto file = co_await OpenFile(log_.host.disk, path, host::OpenMode::kWrite);
+    auto file = co_await OpenFile(log_.host.disk, path, host::OpenMode::kCreate);
     if (!file) co_return std::unexpected(file.error());
     auto cut = co_await TruncateFile(*file, part->bytes());
     if (cut) cut = co_await SyncFile(*file);
@@ -239,7 +155,9 @@ host::Task<Result<void>> Cutter::RemoveLastSegment() {
   host::Disk& disk = log_.host.disk;
   Offset base = log_.segments.back()->base();
   files_.SetActive(nullptr);
-  auto removed = co_await RemovePath(disk, log_.RecordsPath(base));
+  auto removed = co_await RemovePath(disk, log_.Path(IdentifiersName(base)));
+  if (removed) removed = co_await SyncFolderNames(disk, log_.folder);
+  if (removed) removed = co_await RemovePath(disk, log_.RecordsPath(base));
   if (removed) removed = co_await RemovePath(disk, log_.Path(IndexName(base)));
   if (removed) removed = co_await RemovePath(disk, log_.Path(TimeIndexName(base)));
   if (removed && log_.folds.transactions.has_any()) {
@@ -271,29 +189,15 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
   for (size_t i = 0; i <= segment && i < all.size(); ++i) {
     SegmentPointer at = all[i];
     if (at->end() <= from) continue;
-    if (auto loaded = co_await files_.Load(at); !loaded) co_return std::unexpected(loaded.error());
-    const std::shared_ptr<const Indexes> indexes = at->indexes;
-    auto reader = co_await files_.Reader(at);
-    if (!reader) co_return std::unexpected(reader.error());
-    const auto first = co_await IndexedBatchBefore(*reader, indexes, at->base(), from);
-    if (!first) co_return std::unexpected(first.error());
-    const Segment& last = i == segment ? *kept.segment : *at;
-    IntactScan scan{.from = *first, .end = {last.bytes(), last.end()}};
-    scan.may_have_gaps = recovery_point_.has_gaps_marker();
-    scan.load_indexes = [indexes] { return Loaded(indexes); };
-    scan.taken = [&](const BatchHeader& header, std::string_view batch) {
-      if (header.base_offset >= from) writers.Apply(header, batch);
-    };
-    scan.skipped = [&](Damage damage) {
-      if (damage.to <= from) return;
-      if (damage.to <= log_.ends.start) return writers.transactions.MissDeleted();
-      damage.from = std::max(damage.from, from);
-      writers.transactions.Miss(damage.from);
-      damage.from = std::max(damage.from, log_.ends.start);
-      log_.Report(damage);
-    };
-    CO_RETURN_IF_ERROR(
-        co_await ScanIntact(*reader, log_.RecordsPath(at->base()), at->base(), std::move(scan)));
+    CO_ASSIGN_OR_RETURN(SegmentScan scan, co_await files_.Scan(at, {}));
+    CO_RETURN_IF_ERROR(co_await scan.Seek(from));
+    CO_RETURN_IF_ERROR(co_await scan.ForEach([&](const ScannedBatch& batch) {
+      if (batch.identifier.end > kept.end) return false;
+      if (batch.identifier.end <= from) return true;
+      if (!batch.is_intact()) log_.Report(scan.DamageOf(batch));
+      AddToProducers(batch, log_.ends.start, writers);
+      return true;
+    }));
   }
   co_return std::move(writers);
 }
@@ -301,7 +205,7 @@ host::Task<Result<ProducerSnapshot>> Cutter::FoldProducers(Offset cut, size_t se
 host::Task<Result<void>> Cutter::Empty(Offset start, Producers inherited) {
   if (auto left = co_await syncer_.LeaveToFiles(); !left) co_return left;
   recovery_point_.DropMark();
-  log_.damages.Clear();
+  log_.damages = {};
   if (!log_.segments.empty()) {
     // From the last to the first: what is left at any time is the front of a log.
     const Offset base = log_.segments.front()->base();
@@ -337,7 +241,7 @@ host::Task<Result<void>> Cutter::CloseCleanly() {
   const std::optional<Checkpoint>& checkpoint = recovery_point_.checkpoint();
   const bool has_nothing_new = checkpoint
                                    ? *checkpoint == recovery_point_.CheckpointOf(log_.ends.end)
-                                   : log_.segments.empty();
+                                   : log_.segments.empty() && !log_.is_end_unverified;
   if (!has_nothing_new || recovery_point_.lagging_end()) {
     auto sealed = co_await recovery_point_.Seal(log_.folds, true);
     if (!sealed) co_return sealed;

@@ -31,16 +31,13 @@ class Cutter {
   struct Part {
     SegmentPointer segment;
     Offset end;
-    // They stay for a repair, because the batches behind them may be the last intact copies.
-    std::vector<Damage> damages;
-    // Set unless the offsets from there were consecutive, and a batch began at the requested one.
-    std::optional<Offset> unverified_from;
   };
 
   void EndAt(Offset end);
-  host::Task<Result<Part>> VerifiedPartBelow(SegmentPointer segment, Offset end);
-  host::Task<Result<Part>> PartBelow(SegmentPointer segment, Offset end,
-                                     std::vector<Damage> damages);
+  host::Task<Result<Part>> PartBelow(SegmentPointer segment, Offset end);
+  // Adds the batches from the last index entry of `part` on. Returns false if it cannot begin
+  // there.
+  host::Task<Result<bool>> Refold(SegmentPointer segment, Part* part);
   host::Task<Result<void>> ClaimLess(SegmentPointer part, Offset cut);
   host::Task<Result<void>> CutFiles(size_t segment, SegmentPointer part);
   host::Task<Result<ProducerSnapshot>> FoldProducers(Offset cut, size_t segment, Part kept);

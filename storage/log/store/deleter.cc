@@ -58,7 +58,7 @@ host::Task<Result<void>> Deleter::CarryOut(RetentionPlan plan) {
   // What is deleted need not be synced: after a crash the log begins there, whatever is left.
   ends.durable = std::max(ends.durable, ends.start);
   log_.folds.epochs.DropBefore(ends.start);
-  log_.damages.DropBefore(ends.start);
+  log_.damages.Remove(Offset(0), ends.start);
   for (const SegmentPointer& segment : gone) {
     LOG(INFO) << "deleting " << log_.RecordsPath(segment->base()) << ", " << segment->bytes()
               << " bytes: the log begins at offset " << ends.start;

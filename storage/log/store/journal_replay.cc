@@ -12,7 +12,6 @@
 namespace weir::log {
 
 using records::BatchHeader;
-using records::BatchRun;
 
 host::Task<Result<void>> JournalReplay::Run(InDirectory journal) {
   const bool is_known = journal.journal->Knows(journal.partition);
@@ -37,16 +36,13 @@ host::Task<Result<void>> JournalReplay::Run(InDirectory journal) {
 }
 
 host::Task<Result<void>> JournalReplay::PutBack(Journaled& journaled) {
-  const journal::Tail tail = journaled.tail();
+  const journal::Tail& tail = copies_.tail;
   const Offset before = log_.ends.end;
   Result<void> done;
-  for (size_t i = 0; done && i < tail.size(); ++i) {
-    done = co_await PutBackExtent(tail[i], journaled);
-  }
+  for (size_t i = 0; done && i < tail.size(); ++i) done = co_await PutBackExtent(tail[i]);
+  if (done && !tail.empty()) done = co_await SkipTo(tail.back().end);
   if (done) done = co_await appender_.WritePending();
   if (done) done = co_await syncer_.SyncWritten();
-  // Without the journal, the next recovery could take that corruption for a torn tail.
-  if (done && HasUnsavedDamageBefore(tail)) done = co_await recovery_point_.Seal(log_.folds, false);
   if (!done) co_return done;
   if (before < log_.ends.end) {
     LOG(INFO) << log_.folder << " had lost what was appended from offset " << before << " to "
@@ -58,30 +54,23 @@ host::Task<Result<void>> JournalReplay::PutBack(Journaled& journaled) {
   co_return Result<void>();
 }
 
-bool JournalReplay::HasUnsavedDamageBefore(const journal::Tail& tail) const {
-  const std::optional<Checkpoint>& saved = recovery_point_.checkpoint();
-  return !tail.empty() && std::ranges::any_of(log_.damages.all(), [&](const Damage& damage) {
-    return damage.from < tail.front().base && (!saved || damage.to > saved->end);
-  });
-}
-
-host::Task<Result<void>> JournalReplay::PutBackExtent(journal::Extent extent,
-                                                      Journaled& journaled) {
+host::Task<Result<void>> JournalReplay::PutBackExtent(journal::Extent extent) {
   constexpr size_t kWrittenAtOnce = 256;
   if (extent.end <= log_.ends.end) co_return Result<void>();
-  if (extent.base > log_.ends.end) {
-    CO_RETURN_IF_ERROR(co_await SkipTo(extent.base, extent.epoch));
+  Bytes batch;
+  if (extent.has_copy) {
+    CO_ASSIGN_OR_RETURN(batch, co_await copies_.read(extent));
   }
-  auto bytes = co_await journaled.Read(extent);
-  if (!bytes) co_return std::unexpected(bytes.error().While("reading the journal"));
-  BatchRun run(std::move(*bytes));
-  const WallTime now = log_.host.clock.WallNow();
-  while (true) {
-    auto batch = run.Next();
-    if (batch && !*batch) break;
-    std::string wrong = batch ? PutBackBatch((*batch)->header, std::move((*batch)->bytes), now)
-                              : batch.error().message;
-    if (wrong.empty()) continue;
+  const Identifier identifier{
+      .base = Offset(0), .end = extent.end, .size = extent.length, .epoch = extent.epoch};
+  const auto header = records::ParseBatch(batch.view());
+  if (!header || !identifier.Describes(*header)) {
+    lost_epochs_.push_back({extent.epoch, std::max(extent.base, log_.ends.end)});
+    co_return Result<void>();
+  }
+  CO_RETURN_IF_ERROR(co_await SkipTo(extent.base));
+  const std::string wrong = PutBackBatch(*header, std::move(batch), log_.host.clock.WallNow());
+  if (!wrong.empty()) {
     co_return weir::Fail(Error::Kind::kCorrupt, "what the journal has of " + log_.folder +
                                                     " at offset " +
                                                     std::to_string(extent.base.value()) +
@@ -111,7 +100,8 @@ std::string JournalReplay::PutBackBatch(const BatchHeader& header, Bytes batch, 
 }
 
 // What lies between was synced, and is not there any more.
-host::Task<Result<void>> JournalReplay::SkipTo(Offset next, LeaderEpoch next_epoch) {
+host::Task<Result<void>> JournalReplay::SkipTo(Offset next) {
+  if (next <= log_.ends.end) co_return Result<void>();
   if (auto wrote = co_await appender_.WritePending(); !wrote) co_return wrote;
   const Segments& segments = log_.segments;
   const Offset lost = log_.ends.end;
@@ -121,17 +111,13 @@ host::Task<Result<void>> JournalReplay::SkipTo(Offset next, LeaderEpoch next_epo
   }
   const std::string path = log_.RecordsPath(segments.empty() ? next : segments.back()->base());
   const uint64_t position = segments.empty() ? 0 : segments.back()->bytes();
-  log_.Report(DamageAt(path, position, lost, next,
-                       "what the journal goes on behind had been synced there, and is gone"));
+  log_.Report({path, position, lost, next, "the journal says that it was durable, and it is gone"});
   log_.folds.transactions.Miss(lost);
   log_.ends.EndAt(next);
   appender_.PlanFromFiles();
   if (auto made = co_await recovery_point_.EnsureFolder(); !made) co_return made;
-  LeaderEpochs epochs = log_.folds.epochs;
-  tail_index_.CopyEpochs(lost, next, epochs);
-  if (epochs != log_.folds.epochs && epochs.latest() <= next_epoch) {
-    log_.folds.epochs = epochs;
-    CO_RETURN_IF_ERROR(co_await recovery_point_.WriteEpochs(std::move(epochs)));
+  for (const auto& [epoch, start] : std::exchange(lost_epochs_, {})) {
+    if (epoch > log_.folds.epochs.latest()) log_.folds.epochs.Assign(epoch, start);
   }
   co_return co_await recovery_point_.Write(recovery_point_.CheckpointOf(next),
                                            RecoveryPoint::Names::kSynced);

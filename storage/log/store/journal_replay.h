@@ -6,6 +6,7 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "storage/log/store/appender.h"
 #include "storage/log/store/log_state.h"
@@ -16,30 +17,30 @@ namespace weir::log {
 
 class JournalReplay {
  public:
-  // `tail_index` is the one that recovery has found.
   JournalReplay(LogState& log, Syncer& syncer, RecoveryPoint& recovery_point, Appender& appender,
-                TailIndex tail_index)
+                JournalCopies copies)
       : log_(log),
         syncer_(syncer),
         recovery_point_(recovery_point),
         appender_(appender),
-        tail_index_(std::move(tail_index)) {}
+        copies_(std::move(copies)) {}
 
   // Once. Afterwards the journal is told what is appended, where the log is one of `flush`.
   host::Task<Result<void>> Run(InDirectory journal);
 
  private:
   host::Task<Result<void>> PutBack(Journaled& journaled);
-  bool HasUnsavedDamageBefore(const journal::Tail& tail) const;
-  host::Task<Result<void>> PutBackExtent(journal::Extent extent, Journaled& journaled);
+  host::Task<Result<void>> PutBackExtent(journal::Extent extent);
   std::string PutBackBatch(const records::BatchHeader& header, Bytes batch, WallTime now);
-  host::Task<Result<void>> SkipTo(Offset next, LeaderEpoch next_epoch);
+  host::Task<Result<void>> SkipTo(Offset next);
 
   LogState& log_;
   Syncer& syncer_;
   RecoveryPoint& recovery_point_;
   Appender& appender_;
-  const TailIndex tail_index_;
+  const JournalCopies copies_;
+  // The leader epochs of the lost batches that the journal names behind the end of the log.
+  std::vector<LeaderEpochs::Run> lost_epochs_;
 };
 
 }  // namespace weir::log

@@ -2,9 +2,9 @@
 // Reads a log's batches by offset, while it grows, and while files come and go under it.
 #pragma once
 
+#include <optional>
 #include <vector>
 
-#include "storage/log/store/batch_place.h"
 #include "storage/log/store/log_state.h"
 #include "storage/log/store/segment_files.h"
 
@@ -26,16 +26,16 @@ class LogReader {
   host::Task<Result<Bytes>> Read(Offset from, Offset limit, ReadSize size);
 
  private:
-  // Where a read ended. The index leads only to the batch before the next one, which a sequential
-  // reader of large batches would otherwise read a second time.
+  // Where a read ended, which spares a sequential reader the search.
   struct Cursor {
     Offset next;
     Offset segment_base;
     uint64_t position = 0;
+    uint64_t slot = 0;
     Segments::Seen seen;
   };
 
-  BatchPlace TakePlaceOf(const Segment& segment, Offset from);
+  std::optional<Cursor> TakeCursor(const Segment& segment, Offset from);
   void AddCursor(Cursor cursor);
   Result<void> MayRead(Offset from, Offset limit) const;
   host::Task<Result<Bytes>> ReadOnce(Offset from, Offset limit, ReadSize size);

@@ -6,18 +6,6 @@
 #include <algorithm>
 
 namespace weir::log {
-namespace {
-
-// What is damaged is not written behind.
-bool HasActive(const Recovered& recovered) {
-  const std::vector<SegmentPointer>& segments = recovered.segments;
-  return !segments.empty() && segments.back()->bytes() > 0 && !recovered.last_is_closed &&
-         std::ranges::none_of(recovered.damages, [&](const Damage& damage) {
-           return damage.to > segments.back()->base();
-         });
-}
-
-}  // namespace
 
 LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_options,
                    LogEvents* its_events, const Recovered& recovered)
@@ -25,12 +13,13 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       folder(std::move(its_folder)),
       options(std::move(its_options)),
       events(its_events),
-      segments(recovered.segments, HasActive(recovered)),
+      segments(recovered.segments,
+               !recovered.segments.empty() && recovered.segments.back()->bytes() > 0),
       damages(recovered.damages),
       folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions},
       transaction_indexes(recovered.transaction_indexes),
-      tail_index(its_host.disk, folder),
-      gaps(recovered.gaps) {
+      may_have_gaps(recovered.may_have_gaps),
+      is_end_unverified(recovered.is_end_unverified) {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);
   for (const SegmentPointer& segment : segments.all()) {
@@ -56,11 +45,21 @@ std::unexpected<Error> LogState::Over() const {
   return weir::Fail(Error::Kind::kUnavailable, "the log in " + folder + " is closed");
 }
 
-void LogState::Report(const Damage& damage) {
-  if (!damages.Add(damage)) return;
-  LOG(ERROR) << damage.file << " is damaged at position " << damage.position << ", offsets "
-             << damage.from << " to " << damage.to << ": " << damage.what;
+std::unexpected<Error> LogState::Changed() const {
+  return weir::Fail(Error::Kind::kUnavailable, "the log in " + folder + " has changed meanwhile");
+}
+
+bool LogState::Report(Damage damage) {
+  damage.from = std::max(damage.from, ends.start);
+  if (!damages.Add(damage)) return false;
+  LOG(ERROR) << ErrorOf(damage).message;
   if (events != nullptr) events->OnDamaged(damage);
+  return true;
+}
+
+host::Task<bool> LogState::IsUnchangedSince(Segments::Seen before) {
+  co_await turns.BeforeArranging();
+  co_return segments.seen() == before && !turns.is_closed() && !turns.is_abandoned();
 }
 
 }  // namespace weir::log

@@ -11,14 +11,13 @@
 
 #include "common/host/host.h"
 #include "common/host/task.h"
+#include "storage/log/damages.h"
 #include "storage/log/format/names.h"
 #include "storage/log/log.h"
 #include "storage/log/producers.h"
 #include "storage/log/recovery.h"
-#include "storage/log/store/damages.h"
 #include "storage/log/store/segments.h"
 #include "storage/log/store/turns.h"
-#include "storage/log/tail_index.h"
 
 namespace weir::log {
 
@@ -43,14 +42,6 @@ struct Folds {
 };
 using FoldsPointer = std::shared_ptr<const Folds>;
 
-// The first intact batch after a corrupt range that lies below the log's start. That range needs no
-// repair, but the index may still lead into it.
-struct IntactStart {
-  std::weak_ptr<const Segment> segment;
-  uint64_t position = 0;
-  Offset offset;
-};
-
 struct LogState {
   // As recovery found it.
   LogState(host::Host its_host, std::string its_folder, LogOptions its_options,
@@ -65,13 +56,13 @@ struct LogState {
   Turns turns;
   Segments segments;
   Damages damages;
-  IntactStart intact_start;
   Ends ends;
   // Of all that has offsets.
   Folds folds;
   TransactionIndexes transaction_indexes;
-  TailIndexFile tail_index;
-  OffsetGaps gaps;
+  // As in Log.
+  bool may_have_gaps;
+  bool is_end_unverified;
   RecentBatches recent;
 
   // What is spawned holds its parts.
@@ -85,7 +76,11 @@ struct LogState {
   void Fail(const Error& error);
   // Why nothing begins any more.
   std::unexpected<Error> Over() const;
-  void Report(const Damage& damage);
+  std::unexpected<Error> Changed() const;
+  // Returns whether it is news.
+  bool Report(Damage damage);
+  // A file that is being replaced or cut looks corrupt, so this waits until that shows.
+  host::Task<bool> IsUnchangedSince(Segments::Seen before);
 
   // Starts what the log does by itself.
   void Spawn(host::Task<void> task) { host::Spawn(Held(owner.lock(), std::move(task))); }

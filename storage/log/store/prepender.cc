@@ -11,11 +11,17 @@
 #include "storage/log/files.h"
 #include "storage/log/format/names.h"
 #include "storage/log/scan.h"
+#include "storage/log/store/replacer.h"
 
 namespace weir::log {
 namespace {
 
 constexpr size_t kRestPieceBytes = 1 << 20;
+
+// As with the records, no segment has this base, and recovery removes the file.
+std::string PrefixIdentifiersName() {
+  return FileName{Offset::Max(), FileKind::kIdentifiers, FileStage::kCleaned}.ToString();
+}
 
 // Nothing if the log's epochs do not go on from the prefix's.
 std::optional<LeaderEpochs> JoinedEpochs(LeaderEpochs prefix, const LeaderEpochs& log) {
@@ -90,7 +96,7 @@ host::Task<Result<void>> Prepender::FindJoin(Front& front) {
   front.join = front.prefix.end;
   bool is_beyond = false;
   const auto scanned =
-      co_await Scan(front.file, front.path, 0, *size, records::BatchRun::Check::kChecksums,
+      co_await Scan(front.file, front.path, 0, *size,
                     [&](const records::BatchHeader& header, uint64_t) -> std::string {
                       is_beyond = header.base_offset >= front.prefix.end;
                       if (is_beyond) return "the end of the prefix";
@@ -126,14 +132,7 @@ host::Task<Result<void>> Prepender::AwaitRecoveryPoint(const Front& front) {
   };
   co_await log_.turns.BeforeArranging();
   if (auto unchanged = CheckUnchanged(front); !unchanged || is_past()) co_return unchanged;
-  if (parts_.appender.Rests()) {
-    Turns::Busy busy(log_.turns, Work::kArrange);
-    auto closed = co_await parts_.appender.CloseActive();
-    busy.End();
-    if (!closed || is_past()) co_return closed;
-  } else {
-    parts_.appender.RollSoon();
-  }
+  if (auto closed = co_await parts_.appender.CloseSoon(); !closed || is_past()) co_return closed;
   co_return weir::Fail(Error::Kind::kUnavailable,
                        "the active segment of " + log_.folder + " is not closed yet");
 }
@@ -177,8 +176,7 @@ host::Task<Result<void>> Prepender::Fold(Front& front) {
     fold.Add(header, log_.options.index_interval_bytes, front.segment->indexes.get());
     return "";
   };
-  const auto scanned =
-      co_await Scan(front.file, front.path, 0, *size, records::BatchRun::Check::kChecksums, add);
+  const auto scanned = co_await Scan(front.file, front.path, 0, *size, add);
   if (!scanned) co_return std::unexpected(scanned.error());
   if (!scanned->fault.empty()) {
     co_return weir::Fail(Error::Kind::kCorrupt, front.path + ": " + scanned->fault);
@@ -191,7 +189,11 @@ host::Task<Result<void>> Prepender::Fold(Front& front) {
   fold.end = std::max(front.join, front.replaced ? front.replaced->end() : front.join);
   front.segment->created = front.segment->file.written_at = log_.host.clock.WallNow();
   SetChecksums(*front.segment->indexes, &front.segment->file);
-  co_return Result<void>();
+  const IdentifierCodec codec(log_.folder, fold.base);
+  SegmentScan scan(front.path, front.file, {nullptr, codec, PageCache::kUse}, fold.base,
+                   {fold.bytes, fold.end}, {});
+  co_return co_await WriteIdentifiers(&log_.host.disk, &scan, log_.Path(PrefixIdentifiersName()),
+                                      codec);
 }
 
 // Whatever is written before the checkpoint does no harm to the log as it was.
@@ -201,10 +203,11 @@ host::Task<Result<void>> Prepender::Install(Front& front) {
   if (!front.segment && std::exchange(front.replaced, nullptr)) {
     done = co_await parts_.deleter.CarryOut({.segments = 1, .start = log_.ends.start});
   }
-  if (done && (front.has_gaps || !front.segment)) done = co_await recovery_point.EnsureGapsMarker();
+  log_.may_have_gaps |= front.has_gaps || !front.segment;
   if (done) done = co_await IndexAborted(front);
   if (done) {
-    done = co_await recovery_point.WriteEpochs(*JoinedEpochs(front.epochs, log_.folds.epochs));
+    log_.folds.epochs = *JoinedEpochs(front.epochs, log_.folds.epochs);
+    done = co_await recovery_point.WriteEpochs(log_.folds.epochs);
   }
   if (done) done = co_await SwapFiles(front);
   if (!done) co_return done;
@@ -214,7 +217,6 @@ host::Task<Result<void>> Prepender::Install(Front& front) {
   if (front.segment) parts_.files.CountClosed(front.segment);
   // Batches from before the deletion may still be in memory, and differ from the prefix.
   log_.recent.DropBelow(front.join);
-  log_.folds.epochs = *JoinedEpochs(front.epochs, log_.folds.epochs);
   log_.ends.start = front.prefix.start;
   if (log_.events != nullptr) log_.events->OnStartMoved(log_.ends.start);
   co_return done;
@@ -245,6 +247,11 @@ host::Task<Result<void>> Prepender::SwapFiles(const Front& front) {
   const Offset base = front.segment ? front.segment->base() : front.prefix.start;
   const std::string swap =
       log_.Path(FileName{base, FileKind::kRecords, FileStage::kSwap}.ToString());
+  if (front.segment) {
+    const FileName identifiers{base, FileKind::kIdentifiers, FileStage::kSwap};
+    CO_RETURN_IF_ERROR(co_await RenamePath(disk, log_.Path(PrefixIdentifiersName()),
+                                           log_.Path(identifiers.ToString())));
+  }
   auto done =
       co_await (front.segment ? RenamePath(disk, front.path, swap) : RemovePath(disk, front.path));
   // This also keeps segments that were deleted before from coming back above the new start.
@@ -259,8 +266,7 @@ host::Task<Result<void>> Prepender::SwapFiles(const Front& front) {
   if (front.replaced && front.replaced->base() != base) {
     done = co_await parts_.retired.Retire(front.replaced->base());
   }
-  if (done) done = co_await RenamePath(disk, swap, log_.RecordsPath(base));
-  if (done) done = co_await SyncFolderNames(disk, log_.folder);
+  if (done) done = co_await FinishSwap(&log_, base);
   if (done) {
     done = co_await SaveIndexes(disk, log_.folder, front.segment->indexes, &front.segment->file);
   }

@@ -8,7 +8,6 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/log/format/partition_metadata.h"
-#include "storage/log/offset_gaps.h"
 #include "storage/log/producer_snapshot.h"
 
 namespace weir::log {
@@ -41,7 +40,6 @@ RecoveryPoint::RecoveryPoint(LogState& log, SegmentFiles& files, Syncer& syncer,
       syncer_(syncer),
       has_folder_(recovered.has_folder),
       has_topic_id_(recovered.has_topic_id),
-      has_gaps_marker_(recovered.has_gaps_marker),
       checkpoint_(recovered.checkpoint),
       checkpointed_at_(log.host.clock.Now()),
       saved_epochs_(recovered.saved_epochs),
@@ -81,9 +79,7 @@ host::Task<Result<void>> RecoveryPoint::Advance(Mark mark) {
   const Offset end = mark.fold.end;
   SegmentPointer segment = log_.segments.back();
   CHECK_EQ(segment->base(), mark.fold.base);
-  if (log_.ends.synced < end) {
-    if (auto synced = co_await syncer_.SyncWritten(); !synced) co_return synced;
-  }
+  if (auto synced = co_await syncer_.SyncWritten(); !synced) co_return synced;
   Checkpoint::File file = segment->file;
   file.fold = mark.fold;
   if (auto loaded = co_await files_.Load(segment); !loaded) co_return loaded;
@@ -125,7 +121,7 @@ host::Task<Result<void>> RecoveryPoint::Seal(Folds folds, bool stays_active) {
   co_return wrote;
 }
 
-// Recovery must learn from the records and the tail index all that the checkpoint would tell it.
+// Recovery must learn from the records and their identifiers all that the checkpoint would tell it.
 bool RecoveryPoint::MayDeferCheckpoint() const {
   const Segments& segments = log_.segments;
   if (mark_ || !checkpoint_ || !segments.has_active()) return false;
@@ -134,8 +130,7 @@ bool RecoveryPoint::MayDeferCheckpoint() const {
   const bool ends_at_active = checkpoint_->files.size() + 1 == segments.size() &&
                               checkpoint_->end == segments.back()->base();
   // Where offsets may be missing, only the checkpoint reveals a lost file.
-  const bool is_contiguous = !has_gaps_marker_ && !log_.options.compacted;
-  return ends_at_active && is_contiguous && log_.damages.empty();
+  return ends_at_active && !log_.may_have_gaps && log_.damages.empty();
 }
 
 host::Task<Result<void>> RecoveryPoint::Roll(Folds folds) {
@@ -176,13 +171,6 @@ host::Task<Result<void>> RecoveryPoint::EnsureTopicId() {
                               EncodePartitionMetadata(*log_.options.topic), Durability::kSynced);
   has_topic_id_ = wrote.has_value();
   co_return wrote;
-}
-
-host::Task<Result<void>> RecoveryPoint::EnsureGapsMarker() {
-  if (has_gaps_marker_) co_return Result<void>();
-  auto marked = co_await WriteOffsetGapsMarker(log_.host.disk, log_.folder);
-  if (marked) has_gaps_marker_ = true;
-  co_return marked;
 }
 
 host::Task<Result<void>> RecoveryPoint::CompleteFolds() {
@@ -262,7 +250,16 @@ Checkpoint RecoveryPoint::CheckpointOf(Offset end) const {
   for (const SegmentPointer& segment : log_.segments.all()) {
     checkpoint.files.push_back(segment->file);
   }
+  checkpoint.facts = FactsOf(checkpoint);
   return checkpoint;
+}
+
+Checkpoint::Facts RecoveryPoint::FactsOf(const Checkpoint& checkpoint) const {
+  LeaderEpochs epochs = log_.folds.epochs;
+  // A log whose records are all deleted keeps its last epoch.
+  epochs.TruncateTo(checkpoint.start < checkpoint.end ? checkpoint.end : checkpoint.end + 1);
+  return {log_.options.topic.value_or(TopicId()), std::move(epochs), log_.may_have_gaps,
+          log_.is_end_unverified};
 }
 
 // Where an older one may come back after a crash, it claims less, and does no harm.
@@ -270,12 +267,12 @@ host::Task<Result<void>> RecoveryPoint::Write(Checkpoint checkpoint, Names names
   host::Disk& disk = log_.host.disk;
   std::string path = log_.Path(kCheckpointName);
   checkpoint.damages = log_.damages.all();
+  checkpoint.facts = FactsOf(checkpoint);
   auto wrote =
       co_await WriteWholeFile(disk, path + ".new", checkpoint.Encode(), Durability::kSynced);
   if (wrote) wrote = co_await RenamePath(disk, path + ".new", path);
   if (wrote && names == Names::kSynced) wrote = co_await SyncFolderNames(disk, log_.folder);
   if (wrote) {
-    log_.gaps.DropBefore(checkpoint.end);
     checkpoint_ = std::move(checkpoint);
     lagging_end_.reset();
     checkpointed_at_ = log_.host.clock.Now();

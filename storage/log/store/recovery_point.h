@@ -62,8 +62,6 @@ class RecoveryPoint {
   Checkpoint CheckpointOf(Offset end) const;
   host::Task<Result<void>> Write(Checkpoint checkpoint, Names names);
   host::Task<Result<void>> EnsureFolder();
-  // Before offsets may be missing in a file: see offset_gaps.h.
-  host::Task<Result<void>> EnsureGapsMarker();
   host::Task<Result<void>> WriteEpochs(LeaderEpochs epochs);
   // Those that the file has, and there is no need to cut.
   host::Task<Result<void>> CutEpochs(Offset cut);
@@ -78,7 +76,6 @@ class RecoveryPoint {
   host::Task<Result<void>> DropSnapshotsBefore(Offset first);
   // The producers as a snapshot has them, and its offset: the last one up to `cut` that is whole.
   host::Task<Result<std::pair<ProducerSnapshot, Offset>>> SnapshotBefore(Offset cut);
-  bool has_gaps_marker() const { return has_gaps_marker_; }
   bool IsCurrent() const;
 
  private:
@@ -87,6 +84,7 @@ class RecoveryPoint {
   // All that precedes the checkpoint of what is written.
   host::Task<Result<void>> SaveWritten(Folds folds);
   bool MayDeferCheckpoint() const;
+  Checkpoint::Facts FactsOf(const Checkpoint& checkpoint) const;
   host::Task<Result<void>> EnsureTopicId();
   host::Task<Result<void>> WriteFolds(Offset end, Folds folds);
   host::Task<Result<void>> IndexAborted(Offset end, Transactions& transactions);
@@ -97,7 +95,6 @@ class RecoveryPoint {
   std::optional<Mark> mark_;
   bool has_folder_;
   bool has_topic_id_;
-  bool has_gaps_marker_;
   std::optional<Checkpoint> checkpoint_;
   std::optional<Offset> lagging_end_;
   Instant checkpointed_at_;

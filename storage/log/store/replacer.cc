@@ -6,13 +6,20 @@
 
 #include "common/host/sleep.h"
 #include "common/records/marker.h"
-#include "storage/log/scan.h"
 #include "storage/log/store/aborted_search.h"
 
 namespace weir::log {
 
-using records::BatchHeader;
-using records::BatchRun;
+// Recovery looks for the identifiers only while the records have yet to be renamed.
+host::Task<Result<void>> FinishSwap(const LogState* log, Offset base) {
+  for (const FileKind kind : {FileKind::kIdentifiers, FileKind::kRecords}) {
+    const std::string swap = log->Path(FileName{base, kind, FileStage::kSwap}.ToString());
+    CO_RETURN_IF_ERROR(
+        co_await RenamePath(log->host.disk, swap, log->Path(FileName{base, kind}.ToString())));
+    CO_RETURN_IF_ERROR(co_await SyncFolderNames(log->host.disk, log->folder));
+  }
+  co_return Result<void>();
+}
 
 host::Task<Result<void>> Replacer::Replace(std::vector<Offset> bases, Replacement fresh) {
   co_await host::Yield(log_.host.strand);
@@ -40,8 +47,7 @@ host::Task<Result<void>> Replacer::Replace(std::vector<Offset> bases, Replacemen
 Result<size_t> Replacer::FindReplaceable(const std::vector<Offset>& bases,
                                          const Replacement& fresh) const {
   auto found = log_.segments.FindClosed(bases);
-  const uint64_t layout = log_.segments.seen().layout;
-  if (!found || fresh.layout.value_or(layout) != layout) {
+  if (!found || (fresh.repaired && !log_.segments.Contains(fresh.repaired))) {
     return weir::Fail(Error::Kind::kInvalid,
                       "what is to be replaced from offset " +
                           std::to_string(bases.front().value()) +
@@ -66,13 +72,16 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   auto segment = co_await ReadFresh(fresh, base, end, &aborts);
   if (!segment) co_return std::unexpected(segment.error());
   const size_t count = bases.size();
-  const bool is_repair = !fresh.mended_epochs.empty();
-  // They come first, because a batch whose epoch the history lacks cannot be read.
-  if (is_repair) CO_RETURN_IF_ERROR(co_await TakeEpochs(fresh.mended_epochs));
+  const bool is_repair = fresh.repaired != nullptr;
+  if (is_repair) CO_RETURN_IF_ERROR(co_await TakeEpochs(fresh.epochs));
   auto done = co_await TakePlaceAndReindex(std::move(bases), *segment, fresh, std::move(aborts));
   if (done && is_repair) done = co_await recovery_point_.DropIncompleteSnapshots();
   if (!done) co_return done;
-  log_.damages.Replaced(base, end, fresh.damages);
+  log_.damages.Remove(base, end);
+  for (const Identifier& lost : fresh.lost) {
+    log_.damages.Add({log_.RecordsPath(base), lost.position, std::max(lost.base, log_.ends.start),
+                      lost.end, "no replica has supplied it"});
+  }
   (*segment)->file.is_swap = false;
   Checkpoint after = *recovery_point_.checkpoint();
   for (Checkpoint::File& file : after.files) file.is_swap = false;
@@ -97,7 +106,7 @@ host::Task<Result<void>> Replacer::TakePlaceAndReindex(std::vector<Offset> bases
   if (!entries) co_return std::unexpected(entries.error());
   // A marker may lie in what is still corrupt.
   std::erase_if(*entries, [&](const AbortedTransaction& entry) {
-    return fresh.damages.empty() && !std::ranges::binary_search(aborts, entry.marker);
+    return fresh.lost.empty() && !std::ranges::binary_search(aborts, entry.marker);
   });
   // A transaction that is open in one of these snapshots may lose its marker here. Folding from
   // such a snapshot would leave it open for ever.
@@ -138,8 +147,7 @@ host::Task<Result<void>> Replacer::TakePlace(std::vector<Offset> bases, SegmentP
     if (old != base) done = co_await retired_.Retire(old);
     if (!done) co_return done;
   }
-  done = co_await RenamePath(disk, swap, log_.RecordsPath(base));
-  if (done) done = co_await SyncFolderNames(disk, log_.folder);
+  done = co_await FinishSwap(&log_, base);
   // Until then the checksums say that the indexes are those of the old file.
   if (done) done = co_await SaveIndexes(disk, log_.folder, segment->indexes, &segment->file);
   co_return done;
@@ -157,34 +165,36 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
   if (!size) co_return std::unexpected(size.error().While("reading " + path));
   auto segment = std::make_shared<Segment>(base);
   SegmentFold& fold = segment->file.fold;
-  const auto add = [&](const BatchHeader& header, uint64_t) -> std::string {
-    std::string fault = OutOfPlace(header, base, fold.end);
-    if (!fault.empty()) return fault;
-    if (header.end_offset() > end) return "it lies behind the run";
-    if (fold.bytes + header.size() > INT32_MAX) return "the file is too large";
-    fold.Add(header, log_.options.index_interval_bytes, segment->indexes.get());
-    return "";
-  };
-  const auto note_abort = [aborts](const BatchHeader& header, std::string_view batch) {
-    const auto marker = records::MarkerIn(header, batch.substr(records::kHeaderBytes));
-    if (marker && !marker->commits) aborts->push_back(header.base_offset);
-  };
-  while (true) {
-    auto scanned =
-        co_await Scan(*file, path, fold.bytes, *size, BatchRun::Check::kChecksums, add, note_abort);
-    if (!scanned) co_return std::unexpected(scanned.error());
-    if (scanned->fault.empty()) break;
-    // What is known to be damaged is passed over.
-    auto known = std::ranges::find(fresh.damages, scanned->position, &Damage::position);
-    if (known == fresh.damages.end() || known->bytes == 0) {
-      co_return weir::Fail(Error::Kind::kCorrupt, path + " is no segment: at position " +
-                                                      std::to_string(scanned->position) + ": " +
-                                                      scanned->fault);
+  if (*size > INT32_MAX) co_return weir::Fail(Error::Kind::kInvalid, path + " is too large");
+  const IdentifierCodec codec(log_.folder, base);
+  IdentifierReader lost(nullptr, codec, PageCache::kUse);
+  std::string slots;
+  for (size_t i = 0; i < fresh.lost.size(); ++i) codec.Encode(fresh.lost[i], i, &slots);
+  lost.AddBuffer(0, Bytes::FromString(std::move(slots)));
+  SegmentScan scan(path, *file, std::move(lost), base, {*size, end}, {});
+  const WallTime latest = log_.segments.Of(base)->file.fold.largest;
+  const auto add = [&](const ScannedBatch& batch) -> Result<void> {
+    if (!batch.is_intact() && !batch.is_identified) {
+      return std::unexpected(ErrorOf(scan.DamageOf(batch)));
     }
-    AssumeTimestamp(fold, known->to, log_.segments.Of(base)->file.fold.largest);
-    fold.bytes += known->bytes;
-    fold.end = std::max(fold.end, known->to);
+    log_.may_have_gaps |= batch.identifier.base > std::max(fold.end, log_.ends.start);
+    AddToFold(batch, log_.options.index_interval_bytes, latest, fold, *segment->indexes);
+    if (!batch.is_intact()) return {};
+    const auto marker = records::MarkerIn(batch.header, batch.bytes.substr(records::kHeaderBytes));
+    if (marker && !marker->commits) aborts->push_back(batch.header.base_offset);
+    return {};
+  };
+  const std::string identifiers =
+      log_.Path(FileName{base, FileKind::kIdentifiers, FileStage::kSwap}.ToString());
+  auto identified = co_await WriteIdentifiers(&log_.host.disk, &scan, identifiers, codec, add);
+  if (!identified) {
+    CO_RETURN_IF_ERROR(co_await RemovePath(log_.host.disk, identifiers));
+    // Nothing has changed yet, so a lack of space is no failure of the log.
+    Error error = identified.error();
+    if (error.kind == Error::Kind::kFull) error.kind = Error::Kind::kUnavailable;
+    co_return std::unexpected(std::move(error));
   }
+  log_.may_have_gaps |= fold.end < end;
   fold.Finish(*segment->indexes);
   // It stands for all that it replaces.
   fold.end = end;

@@ -17,15 +17,17 @@ namespace weir::log {
 // The file that replaces, which is synced.
 struct Replacement {
   std::string path;
-  // What is still damaged in it.
-  std::vector<Damage> damages = {};
-  // The leader epochs of what another replica had of what was lost, if it was made for that.
-  std::vector<LeaderEpochs::Run> mended_epochs = {};
-  // Since then nothing has come in the place of what it was made of.
-  std::optional<uint64_t> layout = std::nullopt;
+  // The rest is set only by a repair: the segment that it rewrites, the ranges that are still
+  // corrupt, and the leader epochs of the batches that have come back.
+  SegmentPointer repaired = nullptr;
+  std::vector<Identifier> lost = {};
+  std::vector<LeaderEpochs::Run> epochs = {};
   // It may have transactional records that this log has never folded.
   bool has_new_transactions = false;
 };
+
+// Gives the files ".swap" of a segment their plain names, durably.
+host::Task<Result<void>> FinishSwap(const LogState* log, Offset base);
 
 class Replacer {
  public:
@@ -34,20 +36,19 @@ class Replacer {
 
   // As in Log.
   host::Task<Result<void>> Replace(std::vector<Offset> bases, Replacement fresh);
-  // The epochs of batches that were lost, and are back.
-  host::Task<Result<void>> TakeEpochs(std::vector<LeaderEpochs::Run> runs);
 
  private:
   host::Task<Result<void>> Swap(std::vector<Offset> bases, Replacement fresh);
   Result<size_t> FindReplaceable(const std::vector<Offset>& bases, const Replacement& fresh) const;
   host::Task<Result<void>> TakePlace(std::vector<Offset> bases, SegmentPointer segment,
                                      std::string path);
-  // Adds the offsets of its abort markers to `aborts`.
+  // Also writes its identifiers. Adds the offsets of its abort markers to `aborts`.
   host::Task<Result<SegmentPointer>> ReadFresh(Replacement fresh, Offset base, Offset end,
                                                std::vector<Offset>* aborts);
   // As TakePlace, with the transaction index.
   host::Task<Result<void>> TakePlaceAndReindex(std::vector<Offset> bases, SegmentPointer segment,
                                                Replacement fresh, std::vector<Offset> aborts);
+  host::Task<Result<void>> TakeEpochs(std::vector<LeaderEpochs::Run> runs);
   LeaderEpochs WithEpochs(std::vector<LeaderEpochs::Run> runs) const;
 
   LogState& log_;

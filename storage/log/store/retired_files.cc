@@ -10,8 +10,8 @@ namespace weir::log {
 
 host::Task<Result<void>> RetiredFiles::Retire(Offset base) {
   const Instant due = log_.host.clock.Now() + log_.options.file_delete_delay;
-  for (FileKind kind : {FileKind::kRecords, FileKind::kOffsetIndex, FileKind::kTimeIndex,
-                        FileKind::kTransactionIndex}) {
+  for (FileKind kind : {FileKind::kIdentifiers, FileKind::kRecords, FileKind::kOffsetIndex,
+                        FileKind::kTimeIndex, FileKind::kTransactionIndex}) {
     if (kind == FileKind::kTransactionIndex && !log_.folds.transactions.has_any()) continue;
     std::string from = log_.Path(FileName{base, kind}.ToString());
     std::string to = log_.Path(FileName{base, kind, FileStage::kDeleted}.ToString());

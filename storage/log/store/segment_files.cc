@@ -53,7 +53,8 @@ host::Task<Result<void>> SegmentFiles::Load(SegmentPointer segment) {
                                        log_.options.index_interval_bytes);
     if (!loaded) co_return std::unexpected(loaded.error());
     // Where the file was replaced or cut meanwhile, it says nothing of what is there now.
-    if (*loaded && seen == log_.segments.seen()) log_.Report(**loaded);
+    if (seen != log_.segments.seen() || log_.turns.IsArranging()) continue;
+    for (const Damage& damage : loaded->all()) log_.Report(damage);
   }
   if (log_.segments.IsActive(segment)) co_return Result<void>();
   CountClosed(segment);
@@ -65,30 +66,28 @@ host::Task<Result<void>> SegmentFiles::Load(SegmentPointer segment) {
   co_return Result<void>();
 }
 
-host::Task<Result<FilePointer>> SegmentFiles::Reader(SegmentPointer segment) {
-  if (log_.segments.IsActive(segment) && active_) co_return active_;
-  if (reader_ && reader_of_ == segment) co_return reader_;
-  const Segments::Seen seen = log_.segments.seen();
-  auto opened =
-      co_await OpenFile(log_.host.disk, log_.RecordsPath(segment->base()), host::OpenMode::kRead);
-  if (opened && seen == log_.segments.seen() && !log_.turns.is_closed()) {
-    reader_ = *opened;
-    reader_of_ = segment;
+host::Task<Result<SegmentScan>> SegmentFiles::Scan(SegmentPointer segment, ScanOptions options) {
+  CO_RETURN_IF_ERROR(co_await Load(segment));
+  options.indexes = segment->indexes;
+  options.may_have_gaps = log_.may_have_gaps;
+  options.epochs = &log_.folds.epochs;
+  host::Disk& disk = log_.host.disk;
+  if (options.cache == PageCache::kBypass) {
+    co_return co_await OpenScan(&disk, log_.folder, segment, std::move(options));
   }
-  co_return opened;
-}
-
-host::Task<bool> SegmentFiles::ReportIfMissing(SegmentPointer segment, Error error,
-                                               Segments::Seen before) {
-  if (error.kind != Error::Kind::kNotFound || segment->bytes() == 0) co_return false;
-  // The log itself may be removing or replacing the file.
-  co_await log_.turns.BeforeArranging();
-  const Offset from = std::max(segment->base(), log_.ends.start);
-  if (log_.turns.IsOver() || log_.segments.seen() != before || from >= segment->end())
-    co_return false;
-  log_.Report(
-      DamageAt(log_.RecordsPath(segment->base()), 0, from, segment->end(), "it is missing"));
-  co_return true;
+  const Segments::Seen seen = log_.segments.seen();
+  Reader reader = reader_.segment == segment ? reader_ : Reader{.segment = segment};
+  if (log_.segments.IsActive(segment) && active_) reader.records = active_;
+  if (!reader.records) {
+    CO_ASSIGN_OR_RETURN(reader.records,
+                        co_await OpenIfPresent(disk, log_.RecordsPath(segment->base())));
+  }
+  if (!reader.identifiers) {
+    CO_ASSIGN_OR_RETURN(reader.identifiers,
+                        co_await OpenIdentifiers(&disk, log_.folder, segment->base()));
+  }
+  if (seen == log_.segments.seen() && !log_.turns.is_closed()) reader_ = reader;
+  co_return ScanOf(log_.folder, *segment, reader.records, reader.identifiers, std::move(options));
 }
 
 host::Task<Result<FilePointer>> SegmentFiles::Active() {
@@ -97,36 +96,42 @@ host::Task<Result<FilePointer>> SegmentFiles::Active() {
   if (!segment->indexes) {
     if (auto loaded = co_await Load(segment); !loaded) co_return std::unexpected(loaded.error());
   }
+  host::Disk& disk = log_.host.disk;
+  if (!segment->identifiers) {
+    CO_ASSIGN_OR_RETURN(auto file, co_await OpenIdentifiers(&disk, log_.folder, segment->base()));
+    IdentifierReader reader(std::move(file), {log_.folder, segment->base()}, PageCache::kUse);
+    CO_ASSIGN_OR_RETURN(const uint64_t slots, co_await reader.CountSlots());
+    if (!segment->identifiers) {
+      segment->identifiers = NewIdentifierWriter(disk, log_.folder, segment->base(), slots);
+    }
+  }
   if (active_) co_return active_;
-  auto opened =
-      co_await OpenFile(log_.host.disk, log_.RecordsPath(segment->base()), host::OpenMode::kWrite);
+  // A file that has vanished is a corrupt range, and no reason to stop.
+  auto opened = co_await OpenFile(disk, log_.RecordsPath(segment->base()), host::OpenMode::kCreate);
   if (opened) active_ = *opened;
   co_return opened;
 }
 
 void SegmentFiles::ActiveClosed() {
   active_ = nullptr;
+  log_.segments.back()->identifiers = nullptr;
   CountClosed(log_.segments.back());
   loaded_.push_back(log_.segments.back());
 }
 
 void SegmentFiles::Forget() {
-  reader_ = nullptr;
-  reader_of_ = nullptr;
+  reader_ = {};
   loaded_.clear();
 }
 
 void SegmentFiles::Forget(const SegmentPointer& segment) {
   std::erase(loaded_, segment);
-  if (reader_of_ != segment) return;
-  reader_ = nullptr;
-  reader_of_ = nullptr;
+  if (reader_.segment == segment) reader_ = {};
 }
 
 void SegmentFiles::Close() {
   active_ = nullptr;
-  reader_ = nullptr;
-  reader_of_ = nullptr;
+  reader_ = {};
 }
 
 void SegmentFiles::ForgetIndexes() {
@@ -137,7 +142,10 @@ void SegmentFiles::ForgetIndexes() {
 }
 
 void SegmentFiles::ForgetActive() {
-  log_.segments.back()->indexes = nullptr;
+  Segment& active = *log_.segments.back();
+  active.indexes = nullptr;
+  if (active.identifiers && active.identifiers->buffer().empty()) active.identifiers = nullptr;
+  Forget(log_.segments.back());
   active_ = nullptr;
 }
 

@@ -31,10 +31,10 @@ class SegmentFiles {
 
   // Brings the segment's indexes into memory, where they stay for a while.
   host::Task<Result<void>> Load(SegmentPointer segment);
-  host::Task<Result<FilePointer>> Reader(SegmentPointer segment);
-  // After a read that began at `before` has failed. Returns whether the file is lost.
-  host::Task<bool> ReportIfMissing(SegmentPointer segment, Error error, Segments::Seen before);
-  // The active segment's, to be written; its indexes are in memory with it.
+  // Of the segment as far as it is written. It keeps the files open for the next one, unless it is
+  // to read the disk itself.
+  host::Task<Result<SegmentScan>> Scan(SegmentPointer segment, ScanOptions options);
+  // The active segment's, to be written; its indexes and its writer of identifiers come with it.
   host::Task<Result<FilePointer>> Active();
 
   // The active segment is a new one, or was cut; null: there is none.
@@ -61,9 +61,13 @@ class SegmentFiles {
   uint32_t counted_entries_ = 0;
   // Opened with the first write.
   FilePointer active_;
-  // Of the segment that was read last, which is not the active one.
-  FilePointer reader_;
-  SegmentPointer reader_of_;
+  // Of the segment that was read last.
+  struct Reader {
+    SegmentPointer segment;
+    FilePointer records;
+    FilePointer identifiers;
+  };
+  Reader reader_;
   // Closed segments whose indexes were used last.
   std::vector<SegmentPointer> loaded_;
 };

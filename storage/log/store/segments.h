@@ -43,6 +43,9 @@ class Segments {
   // The index of the segment that holds `offset`, or the last before it, or the first.
   size_t IndexOf(Offset offset) const;
   const SegmentPointer& Of(Offset offset) const { return all_[IndexOf(offset)]; }
+  bool Contains(const SegmentPointer& segment) const {
+    return !empty() && Of(segment->base()) == segment;
+  }
   // The first that begins above `base`; null where none does.
   SegmentPointer After(Offset base) const;
   // The index of the first of them; nothing where they are not closed segments in a row.

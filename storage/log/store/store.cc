@@ -38,9 +38,9 @@ Store::Store(host::Host host, std::string folder, LogOptions options, LogEvents*
       reader_(log_, files_),
       read_ahead_(log_, reader_),
       times_(log_, files_),
-      search_(log_, files_, recovery_point_),
+      scrub_(&log_, &files_, &recovery_point_),
       replacer_(log_, files_, recovery_point_, retired_),
-      mender_(log_, files_, recovery_point_, search_, replacer_),
+      repair_({&log_, &files_, &recovery_point_, &appender_, &replacer_}),
       cutter_(log_, files_, syncer_, recovery_point_, appender_),
       prepender_({log_, files_, recovery_point_, appender_, deleter_, reader_, retired_}) {
   log_.give_up = [this] {
@@ -49,8 +49,8 @@ Store::Store(host::Host host, std::string folder, LogOptions options, LogEvents*
   };
 }
 
-host::Task<Result<void>> Store::Join(InDirectory journal, TailIndex tail_index) {
-  JournalReplay replay(log_, syncer_, recovery_point_, appender_, std::move(tail_index));
+host::Task<Result<void>> Store::Join(InDirectory journal, JournalCopies copies) {
+  JournalReplay replay(log_, syncer_, recovery_point_, appender_, std::move(copies));
   co_return co_await replay.Run(journal);
 }
 
@@ -298,15 +298,11 @@ void Store::Prepend(Prefix prefix, Callback<void(Result<void>)> done) {
 }
 
 void Store::Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done) {
-  log_.Spawn(search_.Scrub(from, max_bytes), std::move(done));
+  log_.Spawn(scrub_.Run(from, max_bytes), std::move(done));
 }
 
-void Store::Diagnose(Callback<void(Result<std::optional<Damage>>)> done) {
-  log_.Spawn(mender_.Diagnose(), std::move(done));
-}
-
-void Store::Mend(Bytes batches, Callback<void(Result<void>)> done) {
-  log_.Spawn(mender_.Mend(std::move(batches)), std::move(done));
+void Store::Repair(BatchSource source, Callback<void(Result<void>)> done) {
+  log_.Spawn(repair_.Run(std::move(source)), std::move(done));
 }
 
 void Store::Abandon() {

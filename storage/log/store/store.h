@@ -10,16 +10,16 @@
 #include "storage/log/recovery.h"
 #include "storage/log/store/appender.h"
 #include "storage/log/store/cutter.h"
-#include "storage/log/store/damage_search.h"
 #include "storage/log/store/deleter.h"
 #include "storage/log/store/log_reader.h"
 #include "storage/log/store/log_state.h"
-#include "storage/log/store/mender.h"
 #include "storage/log/store/prepender.h"
 #include "storage/log/store/read_ahead.h"
 #include "storage/log/store/recovery_point.h"
+#include "storage/log/store/repair.h"
 #include "storage/log/store/replacer.h"
 #include "storage/log/store/retired_files.h"
+#include "storage/log/store/scrub.h"
 #include "storage/log/store/segment_files.h"
 #include "storage/log/store/syncer.h"
 #include "storage/log/store/time_search.h"
@@ -43,12 +43,14 @@ class Store {
   Offset StartUnder(const RetentionRules& rules, Offset limit, WallTime now) const {
     return deleter_.PlanOf(rules, log_.ends.start, limit, now).start;
   }
-  bool may_have_gaps() const { return log_.options.compacted || recovery_point_.has_gaps_marker(); }
+  bool may_have_gaps() const { return log_.may_have_gaps; }
+  bool is_end_unverified() const { return log_.is_end_unverified; }
+  void ConfirmEnd() { log_.is_end_unverified = false; }
   std::vector<ClosedSegment> ClosedSegments() const { return log_.segments.Closed(); }
 
   // Once, before anything is appended: puts what the journal has back into the files, and tells it
   // from now on what is appended.
-  host::Task<Result<void>> Join(InDirectory journal, TailIndex tail_index);
+  host::Task<Result<void>> Join(InDirectory journal, JournalCopies copies);
   // Once, after that: see placeholders.h.
   host::Task<Result<void>> AddPlaceholders();
   // Once, after that: see RecoveryPoint.
@@ -89,8 +91,7 @@ class Store {
   // No segment has this base, and recovery removes the file.
   std::string PrefixPath() const { return CleanedPath(Offset::Max()); }
   void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done);
-  void Diagnose(Callback<void(Result<std::optional<Damage>>)> done);
-  void Mend(Bytes batches, Callback<void(Result<void>)> done);
+  void Repair(BatchSource source, Callback<void(Result<void>)> done);
   void Close(Callback<void(Result<void>)> done);
 
   // The Log is gone: nobody listens, and nothing new begins.
@@ -121,9 +122,9 @@ class Store {
   LogReader reader_;
   ReadAhead read_ahead_;
   TimeSearch times_;
-  DamageSearch search_;
+  log::Scrub scrub_;
   Replacer replacer_;
-  Mender mender_;
+  log::Repair repair_;
   Cutter cutter_;
   Prepender prepender_;
   FirstSequences first_sequences_;

@@ -72,7 +72,8 @@ bool Syncer::IsNearRoll() const {
 host::Task<void> Syncer::Loop() {
   Turns::Busy busy(log_.turns, Work::kSync);
   while (log_.turns.CanSync() && WantsSync()) {
-    auto synced = co_await SyncWritten();
+    const bool is_asked = journaled_ && journaled_->is_asked();
+    auto synced = co_await (is_asked ? SyncWritten() : SyncRecords());
     if (synced) continue;
     log_.Fail(synced.error());
     break;
@@ -80,16 +81,33 @@ host::Task<void> Syncer::Loop() {
   busy.End();
 }
 
+std::shared_ptr<IdentifierWriter> Syncer::identifiers() const {
+  return log_.segments.has_active() ? log_.segments.back()->identifiers : nullptr;
+}
+
 host::Task<Result<void>> Syncer::SyncWritten() {
+  const journal::Ticket mark = journaled_ ? journaled_->Mark() : journal::Ticket();
+  const std::shared_ptr<IdentifierWriter> writer = identifiers();
+  const auto last = writer ? writer->last_written() : std::nullopt;
+  CO_RETURN_IF_ERROR(co_await SyncRecords());
+  if (writer && !PLANTED_BUG("log: identifiers are not synced")) {
+    CO_RETURN_IF_ERROR(co_await writer->Sync(last));
+  }
+  if (journaled_) journaled_->Release(mark);
+  co_return Result<void>();
+}
+
+host::Task<Result<void>> Syncer::SyncRecords() {
   // The file does not change meanwhile: a roll waits for the sync under way.
   const Offset target = log_.ends.written;
-  const journal::Ticket mark = journaled_ ? journaled_->Mark() : journal::Ticket();
   if (log_.ends.synced < target) {
     auto file = co_await files_.Active();
     if (!file) co_return std::unexpected(file.error());
     unsynced_bytes_ = 0;
     sync_at_bytes_.reset();
-    CO_RETURN_IF_ERROR(co_await log_.tail_index.Sync());
+    if (const auto writer = identifiers(); writer && writer->has_unsynced_essential()) {
+      CO_RETURN_IF_ERROR(co_await writer->Sync(std::nullopt));
+    }
     Result<void> synced;
     if (!PLANTED_BUG("log: durable before the sync")) synced = co_await SyncFile(*file);
     if (!synced) {
@@ -98,7 +116,7 @@ host::Task<Result<void>> Syncer::SyncWritten() {
     }
     log_.ends.synced = std::max(log_.ends.synced, target);
   }
-  if (journaled_) journaled_->Synced(mark, target);
+  if (journaled_) journaled_->Synced(target);
   TellDurable();
   co_return Result<void>();
 }
@@ -112,8 +130,7 @@ void Syncer::TellDurable() {
 }
 
 host::Task<Result<void>> Syncer::LeaveToFiles() {
-  if (!journaled_) co_return Result<void>();
-  if (auto synced = co_await SyncWritten(); !synced) co_return synced;
+  if (auto synced = co_await SyncWritten(); !synced || !journaled_) co_return synced;
   journaled_->Forget();
   co_return co_await Committed();
 }

@@ -32,7 +32,7 @@ class Syncer {
   void Wrote(uint64_t bytes);
   // Begins to sync, if that is due.
   void Start();
-  // Syncs all that is written, and tells the journal as well.
+  // Syncs all that is written with its identifiers, so that the journal can release it.
   host::Task<Result<void>> SyncWritten();
   // What is durable is told when it can be read as well.
   void TellDurable();
@@ -53,6 +53,9 @@ class Syncer {
   bool WantsSync() const;
   bool IsNearRoll() const;
   host::Task<void> Loop();
+  // Acknowledgements wait only for this.
+  host::Task<Result<void>> SyncRecords();
+  std::shared_ptr<IdentifierWriter> identifiers() const;
 
   LogState& log_;
   SegmentFiles& files_;

@@ -89,7 +89,6 @@ host::Task<Result<std::optional<TimedOffset>>> TimeSearch::FindFirst(WallTime at
       auto in_segment = co_await FindIn(segment, at);
       // Its file may be in the middle of being replaced.
       if (!in_segment) co_await log_.turns.BeforeArranging();
-      if (!in_segment) co_await files_.ReportIfMissing(segment, in_segment.error(), before);
       if (segments.seen() != before) continue;
       if (!in_segment) co_return std::unexpected(in_segment.error());
       found = *in_segment;

@@ -36,13 +36,7 @@ host::Task<void> Upkeep::Run(Offset limit, std::optional<WallTime> now) {
 }
 
 bool Upkeep::IsCheckpointDue() const {
-  if (recovery_point_.has_mark()) return false;
-  // A repair can rewrite a segment only below the recovery point.
-  const std::optional<Checkpoint>& checkpoint = recovery_point_.checkpoint();
-  const auto is_above = [&](const Damage& damage) {
-    return !checkpoint || damage.to > checkpoint->end;
-  };
-  return !recovery_point_.IsYoung() || std::ranges::any_of(log_.damages.all(), is_above);
+  return !recovery_point_.has_mark() && !recovery_point_.IsYoung();
 }
 
 // Thousands of logs can be due at once, and producers' syncs would queue behind all of theirs.
@@ -69,15 +63,7 @@ host::Task<Result<void>> Upkeep::Retain(Offset limit, std::optional<WallTime> no
   limit = std::min(limit, log_.ends.written);
   // What is written is not compacted: the last records of a log at rest would wait for ever.
   const bool is_overdue = log_.options.compacted && appender_.IsOverdue();
-  // Recovery closes a corrupt segment, and a repair can rewrite it only below the recovery point.
-  const bool blocks_repair =
-      !log_.damages.empty() && !log_.segments.has_active() && !recovery_point_.IsCurrent();
-  // Next to a gap, a range is repaired only by a rewrite, which needs a closed segment.
-  const bool needs_rewrite = recovery_point_.has_gaps_marker() && log_.segments.has_active() &&
-                             !log_.damages.empty() &&
-                             log_.damages.all().back().to > log_.segments.back()->base();
-  if (needs_rewrite) appender_.RollSoon();
-  if ((is_overdue || blocks_repair || needs_rewrite) && appender_.Rests()) {
+  if (is_overdue && appender_.Rests()) {
     if (auto closed = co_await appender_.CloseActive(); !closed) co_return closed;
   }
   RetentionPlan plan = deleter_.PlanOf(rules, log_.ends.start, limit, now);

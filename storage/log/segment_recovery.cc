@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/log/segment_recovery.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "common/base/bytes.h"
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/base/planted_bug.h"
+#include "common/host/disk.h"
+#include "common/host/task.h"
+#include "common/records/batch.h"
+#include "storage/journal/tail.h"
+#include "storage/log/files.h"
+#include "storage/log/format/identifier.h"
+#include "storage/log/format/names.h"
+#include "storage/log/format/recovery_table.h"
+#include "storage/log/identifier_reader.h"
+#include "storage/log/identifier_writer.h"
+#include "storage/log/segment.h"
+#include "storage/log/segment_scan.h"
+
+namespace weir::log {
+namespace {
+
+// Copies [from, to) of `source`, or as much as it has, to `position` of `target`.
+host::Task<Result<void>> CopyRange(FilePointer source, uint64_t from, uint64_t to,
+                                   FilePointer target, uint64_t position) {
+  constexpr uint64_t kPieceBytes = 1 << 20;
+  while (from < to) {
+    CO_ASSIGN_OR_RETURN(Bytes piece,
+                        co_await ReadFile(source, from, std::min(kPieceBytes, to - from)));
+    const uint64_t size = piece.size();
+    if (size == 0) break;
+    CO_RETURN_IF_ERROR(co_await WriteFile(target, position, Pieces(1, std::move(piece))));
+    from += size;
+    position += size;
+  }
+  co_return Result<void>();
+}
+
+class TailRecovery {
+ public:
+  TailRecovery(host::Disk* disk, const JournalCopies* journal, SegmentRecovery recovery)
+      : disk_(disk),
+        journal_(journal),
+        recovery_(std::move(recovery)),
+        segment_(recovery_.segment),
+        path_(recovery_.folder + "/" + RecordsName(segment_->base())),
+        clean_bytes_(segment_->bytes()) {}
+
+  host::Task<Result<RecoveredSegment>> Run();
+
+ private:
+  bool is_last() const { return recovery_.next_base == Offset::Max(); }
+  const journal::Extent* JournaledAt(Offset offset) const;
+  std::optional<Identifier> IdentifyByJournal(Boundary boundary) const;
+  host::Task<Result<void>> TakeBatches(SegmentScan* scan);
+  void CheckContinuity(ScannedBatch& batch) const;
+  host::Task<Result<Bytes>> IntactCopyOf(Identifier identifier);
+  BatchEvidence EvidenceOf(const ScannedBatch& batch, const Bytes& copy) const;
+  void Take(const ScannedBatch& batch);
+  host::Task<Result<void>> SetAside();
+  host::Task<Result<void>> MakeDurable(uint64_t first_slot);
+
+  host::Disk* disk_;
+  const JournalCopies* journal_;
+  SegmentRecovery recovery_;
+  SegmentPointer segment_;
+  std::string path_;
+  uint64_t clean_bytes_;
+  FilePointer records_;
+  uint64_t file_bytes_ = 0;
+  IdentifiedEnd identified_;
+  std::shared_ptr<IdentifierWriter> writer_;
+  RecoveredSegment recovered_;
+};
+
+host::Task<Result<RecoveredSegment>> TailRecovery::Run() {
+  CO_ASSIGN_OR_RETURN(records_, co_await OpenFile(*disk_, path_, host::OpenMode::kCreate));
+  CO_ASSIGN_OR_RETURN(file_bytes_, co_await SizeOfFile(records_));
+  recovered_.is_short = file_bytes_ < clean_bytes_;
+  CO_ASSIGN_OR_RETURN(FilePointer slots,
+                      co_await OpenIdentifiers(disk_, recovery_.folder, segment_->base()));
+  ScanOptions options{.identify = [this](Boundary at) { return IdentifyByJournal(at); },
+                      .may_have_gaps = recovery_.may_have_gaps};
+  SegmentScan scan = ScanOf(recovery_.folder, *segment_, records_, slots, std::move(options));
+  CO_ASSIGN_OR_RETURN(identified_, co_await scan.identifiers().FindEnd(clean_bytes_));
+  const uint64_t end = std::min<uint64_t>(std::max(file_bytes_, identified_.position), INT32_MAX);
+  // A clean stop leaves nothing to scan.
+  if (end <= clean_bytes_) co_return recovered_;
+  CO_RETURN_IF_ERROR(co_await recovery_.prepare());
+  recovered_.scanned_bytes = end - clean_bytes_;
+
+  const Boundary clean{.position = clean_bytes_, .offset = recovery_.log_end};
+  CO_RETURN_IF_ERROR(
+      co_await scan.identifiers().Seek(clean.offset, segment_->base(), clean.offset));
+  while (!scan.identifiers().AdvanceTo(clean)) CO_RETURN_IF_ERROR(co_await scan.Read());
+  const uint64_t first_slot = scan.identifiers().passed_slots();
+  scan.MoveTo(clean, first_slot);
+  scan.SetEnd({.position = end, .offset = recovery_.next_base});
+  writer_ = NewIdentifierWriter(*disk_, recovery_.folder, segment_->base(), first_slot);
+  CO_RETURN_IF_ERROR(co_await TakeBatches(&scan));
+  if (recovered_.was_truncated && !slots) CO_RETURN_IF_ERROR(co_await SetAside());
+  const auto synced = co_await MakeDurable(first_slot);
+  if (!synced) co_return std::unexpected(synced.error().While("recovering " + path_));
+  if (is_last()) segment_->identifiers = writer_;
+  co_return recovered_;
+}
+
+const journal::Extent* TailRecovery::JournaledAt(Offset offset) const {
+  const auto found = std::ranges::upper_bound(journal_->tail, offset, {}, &journal::Extent::end);
+  return found != journal_->tail.end() && found->base <= offset ? &*found : nullptr;
+}
+
+std::optional<Identifier> TailRecovery::IdentifyByJournal(Boundary boundary) const {
+  const journal::Extent* extent = JournaledAt(boundary.offset);
+  if (extent == nullptr || extent->end > recovery_.next_base ||
+      extent->end - segment_->base() > int64_t{INT32_MAX} ||
+      boundary.position + extent->length > INT32_MAX) {
+    return std::nullopt;
+  }
+  return Identifier{.base = boundary.offset,
+                    .end = extent->end,
+                    .position = boundary.position,
+                    .size = extent->length,
+                    .epoch = extent->epoch};
+}
+
+host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
+  while (!scan->is_done()) {
+    std::optional<ScannedBatch> batch = scan->Next();
+    if (!batch) {
+      // Slots are overwritten only once none of them is needed any more.
+      if (writer_->is_full() && segment_->bytes() >= identified_.position) {
+        const auto wrote = co_await writer_->Write();
+        if (!wrote && wrote.error().kind != Error::Kind::kFull) co_return wrote;
+      }
+      CO_RETURN_IF_ERROR(co_await scan->Read());
+      continue;
+    }
+    CheckContinuity(*batch);
+    Bytes copy;
+    if (!batch->is_intact() && batch->is_identified) {
+      CO_ASSIGN_OR_RETURN(copy, co_await IntactCopyOf(batch->identifier));
+    }
+    const RecoveryDecision decision = Decide(EvidenceOf(*batch, copy));
+    if (decision == RecoveryDecision::kEndLog) {
+      LOG(WARNING) << path_ << " is cut at position " << segment_->bytes() << " of " << file_bytes_
+                   << ": " << batch->fault;
+      recovered_.was_truncated = true;
+      break;
+    }
+    if (decision == RecoveryDecision::kRestore) {
+      const uint64_t position = batch->identifier.position;
+      CO_RETURN_IF_ERROR(co_await WriteFile(records_, position, Pieces(1, copy)));
+      batch->header = *records::ParseHeader(copy.view());
+      batch->identifier = Identifier::Of(batch->header, position);
+      batch->bytes = copy.view();
+      batch->fault.clear();
+    }
+    Take(*batch);
+  }
+  co_return Result<void>();
+}
+
+// A batch that begins a leader epoch or follows a gap gets its identifier first. If identifiers
+// were lost, or an earlier version wrote none, only the log's own history can be checked.
+void TailRecovery::CheckContinuity(ScannedBatch& batch) const {
+  if (!batch.is_intact() || batch.is_identified) return;
+  if (PLANTED_BUG("log: offset and epoch are believed")) return;
+  Identifier& found = batch.identifier;
+  const bool needs_identifier =
+      is_last() && identified_.looks_complete && found.position >= identified_.position;
+  const bool fits_offset =
+      found.base == recovery_.log_end || (recovery_.may_have_gaps && !needs_identifier);
+  const bool fits_epoch =
+      needs_identifier ? found.epoch == recovery_.epoch : found.epoch >= recovery_.epoch;
+  if (fits_offset && fits_epoch) return;
+  batch.fault = "it does not continue the batch before it";
+  const bool is_followed = !is_last() || found.position < identified_.position;
+  found = {.base = recovery_.log_end,
+           .end = is_followed ? found.end : Offset::Max(),
+           .position = found.position,
+           .size = found.size};
+}
+
+// Returns no bytes if the journal has none.
+host::Task<Result<Bytes>> TailRecovery::IntactCopyOf(Identifier identifier) {
+  const journal::Extent* extent = JournaledAt(identifier.end - int64_t{1});
+  if (extent == nullptr || !extent->has_copy) co_return Bytes();
+  CO_ASSIGN_OR_RETURN(Bytes copy, co_await journal_->read(*extent));
+  const auto header = records::ParseBatch(copy.view());
+  if (!header || !identifier.Describes(*header) || copy.size() != identifier.size) {
+    co_return Bytes();
+  }
+  co_return copy;
+}
+
+BatchEvidence TailRecovery::EvidenceOf(const ScannedBatch& batch, const Bytes& copy) const {
+  const Boundary back = batch.identifier.back();
+  const bool is_journaled = !journal_->tail.empty() && journal_->tail.back().end >= back.offset;
+  // A segment is synced before its successor is created.
+  return {.is_intact = batch.is_intact(),
+          .has_intact_copy = !copy.empty(),
+          .was_durable = !is_last() || is_journaled || back.position <= identified_.synced_position,
+          .has_known_end = back.offset != Offset::Max()};
+}
+
+void TailRecovery::Take(const ScannedBatch& batch) {
+  const Identifier& identifier = batch.identifier;
+  const bool jumps = identifier.base != recovery_.log_end || identifier.epoch != recovery_.epoch;
+  Follow(batch, *writer_, jumps);
+  recovery_.log_end = identifier.end;
+  recovery_.epoch = std::max(recovery_.epoch, identifier.epoch);
+  recovery_.take(batch);
+}
+
+// Without identifiers nothing tells a torn write from corruption, so the bytes are kept.
+host::Task<Result<void>> TailRecovery::SetAside() {
+  const std::string path =
+      recovery_.folder + "/weir-set-aside-" + std::to_string(recovery_.log_end.value());
+  LOG(WARNING) << "the rest of " << path_ << " is set aside in " << path;
+  CO_ASSIGN_OR_RETURN(FilePointer file, co_await OpenFile(*disk_, path, host::OpenMode::kCreate));
+  CO_RETURN_IF_ERROR(co_await CopyRange(records_, segment_->bytes(), file_bytes_, file, 0));
+  CO_RETURN_IF_ERROR(co_await SyncFile(file));
+  co_return co_await SyncFolderNames(*disk_, recovery_.folder);
+}
+
+// After a failed sync, the page cache still shows what the disk lacks, and no later sync would
+// store it. So all that may be unsynced is written again.
+host::Task<Result<void>> TailRecovery::MakeDurable(uint64_t first_slot) {
+  const uint64_t bytes = segment_->bytes();
+  CO_RETURN_IF_ERROR(co_await TruncateFile(records_, bytes));
+  if (!PLANTED_BUG("log: what is found counts as synced")) {
+    const uint64_t synced = std::max(clean_bytes_, identified_.synced_position);
+    if (is_last())
+      CO_RETURN_IF_ERROR(co_await CopyRange(records_, synced, bytes, records_, synced));
+    CO_RETURN_IF_ERROR(co_await SyncFile(records_));
+  }
+  auto slots = co_await OpenFile(*disk_, recovery_.folder + "/" + IdentifiersName(segment_->base()),
+                                 host::OpenMode::kWrite);
+  if (!slots && slots.error().kind != Error::Kind::kNotFound) {
+    co_return std::unexpected(slots.error());
+  }
+  if (slots && is_last()) {
+    constexpr uint64_t kSlotBytes = IdentifierCodec::kSlotBytes;
+    const uint64_t from = first_slot * kSlotBytes;
+    CO_RETURN_IF_ERROR(
+        co_await CopyRange(*slots, from, writer_->buffer_slot() * kSlotBytes, *slots, from));
+  }
+  co_return co_await writer_->SyncAndTrim();
+}
+
+}  // namespace
+
+host::Task<Result<RecoveredSegment>> RecoverSegment(host::Disk* disk, const JournalCopies* journal,
+                                                    SegmentRecovery recovery) {
+  TailRecovery tail(disk, journal, std::move(recovery));
+  co_return co_await tail.Run();
+}
+
+}  // namespace weir::log

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Recovers the part of one segment that lies above the recovery point. It gathers the evidence for
+// each batch, and carries out the decision of format/recovery_table.h. Afterwards the segment and
+// its identifiers agree, and are synced. A crash may interrupt it anywhere.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "common/base/bytes.h"
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/host/disk.h"
+#include "common/host/task.h"
+#include "storage/journal/tail.h"
+#include "storage/log/segment.h"
+#include "storage/log/segment_scan.h"
+
+namespace weir::log {
+
+// What the journal has of a log.
+struct JournalCopies {
+  journal::Tail tail;
+  std::function<host::Task<Result<Bytes>>(journal::Extent)> read;
+};
+
+struct SegmentRecovery {
+  std::string folder;
+  // As the checkpoint has it, or empty.
+  SegmentPointer segment;
+  // The log ends here so far, with this leader epoch.
+  Offset log_end;
+  LeaderEpoch epoch;
+  // The base of the next segment, or Offset::Max().
+  Offset next_base;
+  bool may_have_gaps = false;
+  // It runs before any records are read.
+  std::function<host::Task<Result<void>>()> prepare;
+  // It adds the batch or the corrupt range to the segment and to the log's state.
+  std::function<void(const ScannedBatch&)> take;
+};
+
+struct RecoveredSegment {
+  uint64_t scanned_bytes = 0;
+  // It is shorter than the checkpoint says.
+  bool is_short = false;
+  // Something followed the last batch that was kept.
+  bool was_truncated = false;
+};
+
+// The pointers outlive the call.
+host::Task<Result<RecoveredSegment>> RecoverSegment(host::Disk* disk, const JournalCopies* journal,
+                                                    SegmentRecovery recovery);
+
+}  // namespace weir::log

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/log/segment_scan.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "common/base/bytes.h"
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/base/planted_bug.h"
+#include "common/host/task.h"
+#include "common/records/batch.h"
+#include "storage/log/damage.h"
+#include "storage/log/files.h"
+#include "storage/log/format/identifier.h"
+#include "storage/log/identifier_reader.h"
+#include "storage/log/scan.h"
+
+namespace weir::log {
+namespace {
+
+constexpr char kCutShort[] = "the file is missing, or ends within or before this batch";
+
+ScannedBatch CorruptBatch(std::string fault) { return {.fault = std::move(fault)}; }
+
+}  // namespace
+
+SegmentScan::SegmentScan(std::string path, FilePointer records, IdentifierReader identifiers,
+                         Offset base, Boundary end, ScanOptions options)
+    : path_(std::move(path)),
+      records_(std::move(records)),
+      identifiers_(std::move(identifiers)),
+      base_(base),
+      end_(end),
+      options_(std::move(options)),
+      at_{.position = 0, .offset = base} {}
+
+void SegmentScan::MoveTo(Boundary boundary, uint64_t slot) {
+  at_ = boundary;
+  identifiers_.MoveTo(slot);
+}
+
+host::Task<Result<void>> SegmentScan::MoveTo(uint64_t position, Offset offset) {
+  at_ = {.position = position, .offset = base_};
+  return identifiers_.Seek(position == 0 ? base_ : offset, base_, end_.offset);
+}
+
+host::Task<Result<void>> SegmentScan::Seek(Offset offset) {
+  CO_RETURN_IF_ERROR(co_await identifiers_.Seek(offset, base_, end_.offset));
+  while (!identifiers_.AdvanceTo({.position = 0, .offset = offset})) {
+    CO_RETURN_IF_ERROR(co_await identifiers_.Read());
+  }
+  if (const auto& next = identifiers_.next(); next && next->identifier.base <= offset) {
+    at_ = next->identifier.front();
+    co_return Result<void>();
+  }
+  // Only the batches around it can tell a gap from a lost identifier.
+  const uint64_t position = options_.indexes->offsets.Floor(offset);
+  co_return co_await MoveTo(position, options_.indexes->offsets.LastOf(position).value_or(base_));
+}
+
+std::optional<std::string_view> SegmentScan::Peek(uint64_t position, size_t size) {
+  if (position >= file_end_) return std::string_view();
+  const uint64_t end = std::min(position + size, file_end_);
+  if (position >= chunk_position_ && end <= chunk_position_ + chunk_.size()) {
+    return chunk_.view().substr(position - chunk_position_, size);
+  }
+  needed_position_ = position;
+  needed_bytes_ = size;
+  return std::nullopt;
+}
+
+host::Task<Result<void>> SegmentScan::Read() {
+  if (!needs_records()) co_return co_await identifiers_.Read();
+  const uint64_t rest = end_.position - std::min(end_.position, needed_position_);
+  const size_t size = std::max<uint64_t>(needed_bytes_, std::min(rest, options_.read_bytes));
+  // Many scans may wait for their disk, so they hold no memory meanwhile.
+  chunk_ = Bytes();
+  auto read = co_await ReadIfPresent(records_, needed_position_, size, options_.cache);
+  if (!read) co_return std::unexpected(read.error().While("reading " + path_));
+  chunk_ = *std::move(read);
+  chunk_position_ = needed_position_;
+  if (chunk_.size() < size) file_end_ = chunk_position_ + chunk_.size();
+  needed_bytes_ = 0;
+  co_return Result<void>();
+}
+
+template <class Check>
+std::optional<ScannedBatch> SegmentScan::Parse(uint64_t position, uint64_t limit, Check check) {
+  auto bytes = Peek(position, records::kHeaderBytes);
+  if (!bytes) return std::nullopt;
+  if (bytes->size() < records::kHeaderBytes) return CorruptBatch(kCutShort);
+  const auto header = records::ParseHeader(*bytes);
+  if (!header) return CorruptBatch(header.error().message);
+  if (std::string fault = check(*header); !fault.empty()) return CorruptBatch(std::move(fault));
+  if (position + header->size() > limit) return CorruptBatch("the batch is longer than its place");
+  if (!options_.wants_records || options_.wants_records(*header)) {
+    bytes = Peek(position, header->size());
+    if (!bytes) return std::nullopt;
+    if (bytes->size() < header->size()) return CorruptBatch(kCutShort);
+    const auto whole = records::ParseBatch(*bytes);
+    if (!whole && !PLANTED_BUG("log: a damaged batch is served")) {
+      return CorruptBatch(whole.error().message);
+    }
+  }
+  return ScannedBatch{
+      .identifier = Identifier::Of(*header, position), .header = *header, .bytes = *bytes};
+}
+
+std::optional<ScannedBatch> SegmentScan::Next() {
+  if (!identifiers_.AdvanceTo(at_)) return std::nullopt;
+  const std::optional<SlottedIdentifier>& stored = identifiers_.next();
+  std::optional<ScannedBatch> batch;
+  if (stored && stored->identifier.position == at_.position &&
+      stored->identifier.base >= at_.offset && stored->identifier.end <= end_.offset) {
+    batch = NextIdentified(stored->identifier);
+    if (batch) batch->slot = stored->slot;
+  } else if (const auto other = options_.identify ? options_.identify(at_) : std::nullopt) {
+    batch = NextIdentified(*other);
+  } else {
+    batch = NextUnidentified();
+  }
+  if (!batch) return std::nullopt;
+  at_ = batch->identifier.back();
+  previous_epoch_ = std::max(batch->identifier.epoch, previous_epoch_.value_or(kNoLeaderEpoch));
+  return batch;
+}
+
+std::optional<ScannedBatch> SegmentScan::NextIdentified(const Identifier& identifier) {
+  auto batch = Parse(identifier.position, UINT64_MAX, [&](const records::BatchHeader& header) {
+    return std::string(identifier.Describes(header) ? "" : "it is not the batch that was written");
+  });
+  if (!batch) return std::nullopt;
+  if (!batch->is_intact()) batch->identifier = identifier;
+  batch->is_identified = true;
+  return batch;
+}
+
+std::string SegmentScan::WhyMisplaced(const records::BatchHeader& header, uint64_t position,
+                                      const Identifier& successor) const {
+  if (PLANTED_BUG("log: offset and epoch are believed")) return "";
+  if (std::string fault = OutOfPlace(header, base_, at_.offset); !fault.empty()) return fault;
+  const auto indexed = options_.indexes ? options_.indexes->offsets.LastOf(position) : std::nullopt;
+  const bool must_adjoin = previous_epoch_ && position == at_.position && !options_.may_have_gaps;
+  if (header.end_offset() > successor.base || (indexed && *indexed != header.last_offset()) ||
+      (must_adjoin && header.base_offset != at_.offset)) {
+    return "its offset does not fit between its neighbours";
+  }
+  const LeaderEpoch epoch = header.leader_epoch;
+  const auto known = options_.epochs ? options_.epochs->EpochAt(header.base_offset) : std::nullopt;
+  if (epoch < previous_epoch_ || (known && epoch != *known && epoch != kNoLeaderEpoch) ||
+      (successor.epoch != kNoLeaderEpoch && epoch > successor.epoch)) {
+    return "its leader epoch does not fit between its neighbours";
+  }
+  return "";
+}
+
+std::optional<ScannedBatch> SegmentScan::NextUnidentified() {
+  Identifier successor{.base = end_.offset, .position = end_.position};
+  const std::optional<SlottedIdentifier>& stored = identifiers_.next();
+  if (stored && stored->identifier.position > at_.position &&
+      stored->identifier.position < end_.position && stored->identifier.base >= at_.offset) {
+    successor = stored->identifier;
+  }
+  if (fault_.empty()) candidate_ = at_.position;
+  Boundary back = successor.front();
+  while (candidate_ < successor.position) {
+    auto batch = Parse(candidate_, successor.position, [&](const records::BatchHeader& header) {
+      return WhyMisplaced(header, candidate_, successor);
+    });
+    if (!batch) return std::nullopt;
+    const Identifier& own = batch->identifier;
+    // Only the next header reveals an offset or a leader epoch that has become too large.
+    const bool jumps = own.base > at_.offset || (!options_.epochs && own.epoch > previous_epoch_);
+    if (batch->is_intact() && jumps && batch->bytes.size() == own.size &&
+        own.back().position < successor.position) {
+      const auto both = Peek(candidate_, own.size + records::kHeaderBytes);
+      if (!both) return std::nullopt;
+      const auto next = records::ParseHeader(both->substr(own.size));
+      if (next && (next->base_offset < own.end || next->leader_epoch < own.epoch)) {
+        batch->fault = "its offset or leader epoch is above that of the next batch";
+      }
+    }
+    if (batch->is_intact() && fault_.empty()) return batch;
+    if (batch->is_intact()) {
+      back = own.front();
+      break;
+    }
+    if (fault_.empty()) fault_ = std::move(batch->fault);
+    const auto indexed =
+        options_.indexes ? options_.indexes->offsets.PositionAfter(candidate_) : std::nullopt;
+    candidate_ = indexed.value_or(UINT64_MAX);
+  }
+  return ScannedBatch{.identifier = {.base = at_.offset,
+                                     .end = std::max(back.offset, at_.offset),
+                                     .position = at_.position,
+                                     .size = back.position - at_.position},
+                      .fault = std::exchange(fault_, "")};
+}
+
+host::Task<Result<void>> SegmentScan::ForEach(std::function<bool(const ScannedBatch&)> visit) {
+  while (!is_done()) {
+    const auto batch = Next();
+    if (batch && !visit(*batch)) break;
+    if (!batch) CO_RETURN_IF_ERROR(co_await Read());
+  }
+  co_return Result<void>();
+}
+
+Bytes SegmentScan::BytesAt(uint64_t position, size_t size) const {
+  constexpr size_t kSpareBytesMax = 64 << 10;
+  Bytes slice = chunk_.Slice(position - chunk_position_, size);
+  if (chunk_.size() - size <= std::max(kSpareBytesMax, size)) return slice;
+  return Bytes::FromString(slice.ToString());
+}
+
+Damage SegmentScan::DamageOf(const ScannedBatch& corrupt) const {
+  return {.file = path_,
+          .position = corrupt.identifier.position,
+          .from = corrupt.identifier.base,
+          .to = corrupt.identifier.end,
+          .what = corrupt.fault};
+}
+
+}  // namespace weir::log

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/log/store/repair.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "common/base/bytes.h"
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/base/planted_bug.h"
+#include "common/host/sleep.h"
+#include "common/host/task.h"
+#include "storage/log/damage.h"
+#include "storage/log/damages.h"
+#include "storage/log/files.h"
+#include "storage/log/format/names.h"
+#include "storage/log/log.h"
+#include "storage/log/segment.h"
+#include "storage/log/segment_scan.h"
+#include "storage/log/store/replacer.h"
+#include "storage/log/store/segment_rewrite.h"
+#include "storage/log/store/segments.h"
+#include "storage/log/store/turns.h"
+
+namespace weir::log {
+
+host::Task<Result<void>> Repair::Run(BatchSource source) {
+  co_await host::Yield(log_->host.strand);
+  if (std::exchange(is_running_, true)) {
+    co_return weir::Fail(Error::Kind::kUnavailable, "an earlier repair is still running");
+  }
+  co_await SaveDamages();
+  Result<void> outcome;
+  for (const SegmentPointer& segment : std::vector(log_->segments.all())) {
+    if (log_->damages.Find(segment->base(), segment->end()) == nullptr) continue;
+    auto repaired = co_await RepairSegment(segment, source);
+    if (outcome) outcome = std::move(repaired);
+  }
+  co_await SaveDamages();
+  is_running_ = false;
+  if (log_->damages.empty()) co_return Result<void>();
+  if (outcome) outcome = std::unexpected(ErrorOf(log_->damages.all().front()));
+  co_return outcome;
+}
+
+// Recovery does not look below the recovery point, so a restart would hide the ranges there again.
+host::Task<void> Repair::SaveDamages() {
+  co_await log_->turns.BeforeArranging();
+  const auto& saved = parts_.recovery_point->checkpoint();
+  if (log_->turns.IsOver() || !saved || saved->damages == log_->damages.all()) co_return;
+  Turns::Busy busy(log_->turns, Work::kArrange);
+  // The next repair tries again.
+  std::ignore = co_await parts_.recovery_point->Write(*saved, RecoveryPoint::Names::kSynced);
+  busy.End();
+  parts_.recovery_point->Start();
+}
+
+host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment, BatchSource source) {
+  CO_RETURN_IF_ERROR(co_await Survey(segment, source));
+  if (log_->damages.Find(segment->base(), segment->end()) == nullptr) co_return Result<void>();
+  if (PLANTED_BUG("log: damage is forgotten, not mended")) {
+    log_->damages.Remove(segment->base(), segment->end());
+    co_return Result<void>();
+  }
+  CO_RETURN_IF_ERROR(co_await Close(segment));
+  const std::string path =
+      log_->Path(FileName{segment->base(), FileKind::kRecords, FileStage::kMended}.ToString());
+  CO_ASSIGN_OR_RETURN(SegmentScan scan,
+                      co_await parts_.files->Scan(segment, {.cache = PageCache::kBypass}));
+  auto fresh = co_await RewriteSegment(log_, &scan, path, std::move(source));
+  if (!fresh) {
+    // Recovery removes the file otherwise.
+    std::ignore = co_await RemovePath(log_->host.disk, path);
+    co_return std::unexpected(fresh.error().While("writing " + path));
+  }
+  fresh->repaired = segment;
+  co_return co_await parts_.replacer->Replace(std::vector(1, segment->base()), *std::move(fresh));
+}
+
+host::Task<Result<void>> Repair::Survey(SegmentPointer segment, BatchSource source) {
+  const Segments::Seen before = log_->segments.seen();
+  if (log_->turns.IsOver() || !log_->segments.Contains(segment)) co_return log_->Changed();
+  Damages surveyed;
+  Damages corrupt;
+  // Nothing until the source has been asked.
+  std::optional<Result<Bytes>> answer;
+  const Offset end = segment->end();
+  for (Damage known : std::vector(log_->damages.all())) {
+    known.from = std::max(known.from, segment->base());
+    known.to = std::min(known.to, end);
+    if (!surveyed.Add(known)) continue;
+    CO_ASSIGN_OR_RETURN(SegmentScan scan,
+                        co_await parts_.files->Scan(segment, {.cache = PageCache::kBypass}));
+    CO_RETURN_IF_ERROR(co_await scan.Seek(known.from));
+    bool is_reachable = true;
+    while (!scan.is_done()) {
+      const std::optional<ScannedBatch> batch = scan.Next();
+      if (!batch) CO_RETURN_IF_ERROR(co_await scan.Read());
+      if (batch && batch->is_intact() && batch->identifier.base >= known.to) break;
+      if (!batch || batch->is_intact()) continue;
+      Damage damage = scan.DamageOf(*batch);
+      damage.from = std::max(damage.from, log_->ends.start);
+      if (!corrupt.Add(damage) || !is_reachable || (answer && *answer)) continue;
+      answer = co_await source(damage.from, damage.to);
+      is_reachable = *answer || answer->error().kind != Error::Kind::kUnavailable;
+    }
+  }
+  if (!co_await log_->IsUnchangedSince(before)) co_return log_->Changed();
+  for (const Damage& damage : corrupt.all()) log_->Report(damage);
+  for (const Damage& known : surveyed.all()) log_->damages.Remove(known.from, known.to);
+  for (const Damage& damage : corrupt.all()) log_->damages.Add(damage);
+  log_->damages.Remove(Offset(0), log_->ends.start);
+  if (answer && !*answer) co_return std::unexpected(answer->error());
+  co_return Result<void>();
+}
+
+// Only a closed segment below the recovery point can be replaced.
+host::Task<Result<void>> Repair::Close(SegmentPointer segment) {
+  const auto is_closed = [&] {
+    const auto& checkpoint = parts_.recovery_point->checkpoint();
+    return !log_->segments.IsActive(segment) && checkpoint && checkpoint->end >= segment->end();
+  };
+  if (is_closed()) co_return Result<void>();
+  CO_RETURN_IF_ERROR(co_await parts_.appender->CloseSoon());
+  if (!is_closed() || !log_->segments.Contains(segment)) co_return log_->Changed();
+  co_return Result<void>();
+}
+
+}  // namespace weir::log

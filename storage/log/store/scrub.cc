@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/log/store/scrub.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/host/sleep.h"
+#include "common/host/task.h"
+#include "storage/log/damage.h"
+#include "storage/log/damages.h"
+#include "storage/log/files.h"
+#include "storage/log/format/names.h"
+#include "storage/log/log.h"
+#include "storage/log/segment.h"
+#include "storage/log/segment_scan.h"
+#include "storage/log/store/segments.h"
+#include "storage/log/store/turns.h"
+
+namespace weir::log {
+
+host::Task<Result<Scrubbed>> Scrub::Run(Offset from, size_t max_bytes) {
+  co_await host::Yield(log_->host.strand);
+  if (log_->turns.is_abandoned() || !log_->turns.MayRead()) co_return log_->Over();
+  co_return co_await RunOnce(std::max(from, log_->ends.start), max_bytes);
+}
+
+host::Task<Result<Scrubbed>> Scrub::RunOnce(Offset from, size_t max_bytes) {
+  const auto& all = log_->segments.all();
+  const auto found = std::ranges::upper_bound(all, from, {}, &Segment::end);
+  const auto& checkpoint = recovery_point_->checkpoint();
+  if (found == all.end() || !checkpoint || checkpoint->end <= from) co_return Scrubbed{from};
+  const SegmentPointer segment = *found;
+  const Offset end = std::min(segment->end(), checkpoint->end);
+  const Segments::Seen before = log_->segments.seen();
+  CO_ASSIGN_OR_RETURN(SegmentScan scan, co_await files_->Scan(segment, {.cache = PageCache::kBypass,
+                                                                        .read_bytes = max_bytes}));
+  CO_RETURN_IF_ERROR(co_await scan.Seek(from));
+  Scrubbed scrubbed{end};
+  Damages corrupt;
+  bool lacks_identifiers = false;
+  CO_RETURN_IF_ERROR(co_await scan.ForEach([&](const ScannedBatch& batch) {
+    if (!batch.is_intact()) corrupt.Add(scan.DamageOf(batch));
+    lacks_identifiers |= batch.is_intact() && !batch.is_identified;
+    const uint64_t size = batch.identifier.size;
+    scrubbed.bytes += size;
+    if (batch.identifier.end >= end) return false;
+    // Another batch of this size would need another read.
+    const bool is_enough = batch.identifier.end > from && scrubbed.bytes + size > max_bytes;
+    if (is_enough) scrubbed.next = batch.identifier.end;
+    return !is_enough;
+  }));
+  if (!corrupt.empty() && !co_await log_->IsUnchangedSince(before)) {
+    co_return co_await Run(from, max_bytes);
+  }
+  for (const Damage& damage : corrupt.all()) {
+    if (log_->Report(damage) && !scrubbed.damage) scrubbed.damage = damage;
+  }
+  if (lacks_identifiers && end == segment->end() && !log_->segments.IsActive(segment) &&
+      !std::exchange(is_rewriting_, true)) {
+    const auto rewritten = co_await RewriteIdentifiers(segment);
+    is_rewriting_ = false;
+    // The next round tries again.
+    if (!rewritten) VLOG(1) << scan.path() << " gets no identifiers: " << rewritten.error();
+    if (rewritten) scrubbed.bytes += segment->bytes();
+  }
+  co_return scrubbed;
+}
+
+host::Task<Result<void>> Scrub::RewriteIdentifiers(SegmentPointer segment) {
+  const Offset base = segment->base();
+  const std::string fresh =
+      log_->Path(FileName{base, FileKind::kIdentifiers, FileStage::kCleaned}.ToString());
+  CO_ASSIGN_OR_RETURN(SegmentScan scan,
+                      co_await files_->Scan(segment, {.cache = PageCache::kBypass}));
+  auto done = co_await WriteIdentifiers(&log_->host.disk, &scan, fresh, {log_->folder, base});
+  co_await log_->turns.BeforeArranging();
+  if (done && (log_->turns.IsOver() || !log_->segments.Contains(segment))) done = log_->Changed();
+  if (!done) {
+    std::ignore = co_await RemovePath(log_->host.disk, fresh);
+    co_return done;
+  }
+  Turns::Busy busy(log_->turns, Work::kArrange);
+  done = co_await RenamePath(log_->host.disk, fresh, log_->Path(IdentifiersName(base)));
+  files_->Forget(segment);
+  log_->segments.Rewritten();
+  busy.End();
+  recovery_point_->Start();
+  co_return done;
+}
+
+}  // namespace weir::log

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Verifies a log below its recovery point, against the disk itself. It also gives identifiers to
+// the closed segments that lack some.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/host/task.h"
+#include "storage/log/log.h"
+#include "storage/log/segment.h"
+#include "storage/log/store/log_state.h"
+#include "storage/log/store/recovery_point.h"
+#include "storage/log/store/segment_files.h"
+
+namespace weir::log {
+
+class Scrub {
+ public:
+  // The arguments outlive it.
+  Scrub(LogState* log, SegmentFiles* files, RecoveryPoint* recovery_point)
+      : log_(log), files_(files), recovery_point_(recovery_point) {}
+
+  // As Log::Scrub.
+  host::Task<Result<Scrubbed>> Run(Offset from, size_t max_bytes);
+
+ private:
+  host::Task<Result<Scrubbed>> RunOnce(Offset from, size_t max_bytes);
+  host::Task<Result<void>> RewriteIdentifiers(SegmentPointer segment);
+
+  LogState* log_;
+  SegmentFiles* files_;
+  RecoveryPoint* recovery_point_;
+  bool is_rewriting_ = false;
+};
+
+}  // namespace weir::log

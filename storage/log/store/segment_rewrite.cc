@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/log/store/segment_rewrite.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "common/base/bytes.h"
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/host/disk.h"
+#include "common/host/task.h"
+#include "common/records/batch.h"
+#include "storage/log/damage.h"
+#include "storage/log/files.h"
+#include "storage/log/format/epoch_checkpoint.h"
+#include "storage/log/format/identifier.h"
+#include "storage/log/log.h"
+#include "storage/log/segment_scan.h"
+#include "storage/log/store/log_state.h"
+#include "storage/log/store/replacer.h"
+
+namespace weir::log {
+namespace {
+
+class SegmentRewrite {
+ public:
+  SegmentRewrite(LogState* log, std::string path, BatchSource source)
+      : log_(log), source_(std::move(source)), start_(log->ends.start) {
+    fresh_.path = std::move(path);
+  }
+
+  host::Task<Result<Replacement>> Run(SegmentScan* scan);
+
+ private:
+  uint64_t size() const { return written_bytes_ + buffer_.size(); }
+  host::Task<Result<void>> Replace(Identifier corrupt);
+  // Appends the source's first batches in [from, to), and moves `next_` behind them.
+  host::Task<Result<void>> Fetch(Offset from, Offset to);
+  Result<void> CheckFetched(const Bytes& batches, Offset from, Offset to) const;
+  host::Task<Result<void>> Flush(size_t bytes_min);
+
+  LogState* log_;
+  BatchSource source_;
+  Offset start_;
+  Replacement fresh_;
+  FilePointer file_;
+  std::string buffer_;
+  uint64_t written_bytes_ = 0;
+  // All offsets below are dealt with.
+  Offset next_;
+  // The last batch in the new file ends here.
+  Offset appended_end_;
+  // The source cannot supply all that is corrupt below this offset, so it is asked batch by batch.
+  Offset refused_end_;
+  bool is_reachable_ = true;
+  uint64_t corrupt_bytes_ = 0;
+  uint64_t fetched_bytes_ = 0;
+};
+
+host::Task<Result<Replacement>> SegmentRewrite::Run(SegmentScan* scan) {
+  constexpr size_t kWriteBytes = 1 << 20;
+  CO_ASSIGN_OR_RETURN(file_,
+                      co_await OpenFile(log_->host.disk, fresh_.path, host::OpenMode::kCreate));
+  CO_RETURN_IF_ERROR(co_await TruncateFile(file_, 0));
+  // No replica sends deleted batches. One may have been a marker, so the other deleted ones go too.
+  if (log_->folds.transactions.has_any()) next_ = start_;
+  while (!scan->is_done()) {
+    if (log_->turns.IsOver()) co_return log_->Over();
+    const std::optional<ScannedBatch> batch = scan->Next();
+    if (!batch) {
+      CO_RETURN_IF_ERROR(co_await scan->Read());
+    } else if (!batch->is_intact()) {
+      corrupt_bytes_ += batch->identifier.size;
+      CO_RETURN_IF_ERROR(co_await Replace(batch->identifier));
+    } else if (batch->identifier.end > next_) {
+      buffer_ += batch->bytes;
+      next_ = appended_end_ = batch->identifier.end;
+    }
+    if (buffer_.size() >= kWriteBytes) CO_RETURN_IF_ERROR(co_await Flush(0));
+  }
+  CO_RETURN_IF_ERROR(co_await Flush(0));
+  CO_RETURN_IF_ERROR(co_await SyncFile(file_));
+  // Batches of the same size are the ones that were there.
+  fresh_.has_new_transactions &= fetched_bytes_ != corrupt_bytes_;
+  co_return std::move(fresh_);
+}
+
+host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt) {
+  next_ = std::max({next_, corrupt.base, std::min(start_, corrupt.end)});
+  while (next_ < corrupt.end && is_reachable_) {
+    const Damage* known = log_->damages.Find(next_, corrupt.end);
+    const Offset to = known != nullptr && next_ >= refused_end_
+                          ? std::clamp(known->to, corrupt.end, log_->segments.Of(next_)->end())
+                          : corrupt.end;
+    const auto fetched = co_await Fetch(next_, std::max(to, corrupt.end));
+    constexpr size_t kBufferBytesMax = 1 << 20;
+    CO_RETURN_IF_ERROR(co_await Flush(kBufferBytesMax));
+    if (fetched) continue;
+    if (to > corrupt.end) {
+      refused_end_ = to;
+      continue;
+    }
+    is_reachable_ = fetched.error().kind != Error::Kind::kUnavailable;
+    break;
+  }
+  if (next_ >= corrupt.end) co_return Result<void>();
+  // Zeros keep its place. They are never a batch.
+  fresh_.lost.push_back({.base = std::max(corrupt.base, appended_end_),
+                         .end = corrupt.end,
+                         .position = size(),
+                         .size = records::kHeaderBytes,
+                         .epoch = corrupt.epoch});
+  buffer_.append(records::kHeaderBytes, '\0');
+  next_ = appended_end_ = corrupt.end;
+  co_return Result<void>();
+}
+
+host::Task<Result<void>> SegmentRewrite::Fetch(Offset from, Offset to) {
+  CO_ASSIGN_OR_RETURN(const Bytes batches, co_await source_(from, to));
+  CO_RETURN_IF_ERROR(CheckFetched(batches, from, to));
+  // The other replica's compaction may have removed all of the range.
+  next_ = to;
+  records::BatchRun run(batches, records::BatchRun::Check::kHeaders);
+  while (const auto batch = run.Next().value_or(std::nullopt)) {
+    const records::BatchHeader& header = batch->header;
+    fresh_.has_new_transactions |=
+        header.is_transactional() && !header.is_control() && header.count > 0;
+    if (fresh_.epochs.empty() || fresh_.epochs.back().epoch != header.leader_epoch) {
+      fresh_.epochs.push_back({header.leader_epoch, header.base_offset});
+    }
+    next_ = appended_end_ = header.end_offset();
+  }
+  buffer_ += batches.view();
+  fetched_bytes_ += batches.size();
+  co_return Result<void>();
+}
+
+// The sender has compared them with its own identifiers. This keeps its mistakes from spreading.
+Result<void> SegmentRewrite::CheckFetched(const Bytes& batches, Offset from, Offset to) const {
+  const LeaderEpochs& epochs = log_->folds.epochs;
+  const LeaderEpoch epoch_max =
+      to < log_->ends.end ? epochs.EpochAt(to).value_or(LeaderEpoch::Max()) : LeaderEpoch::Max();
+  Offset end = appended_end_;
+  records::BatchRun run(batches);
+  while (true) {
+    const auto batch = run.Next();
+    if (!batch) return Fail(Error::Kind::kInvalid, batch.error().message);
+    if (!*batch) return {};
+    const records::BatchHeader& header = (*batch)->header;
+    // The history lacks an epoch that began with a lost batch, so it gives only a lower bound.
+    if (header.base_offset < end || header.base_offset >= to || header.end_offset() <= from ||
+        header.end_offset() > to || header.leader_epoch < epochs.EpochAt(header.base_offset) ||
+        header.leader_epoch > epoch_max) {
+      return Fail(Error::Kind::kInvalid, "the other replica's batches do not fit into the range");
+    }
+    end = header.end_offset();
+  }
+}
+
+host::Task<Result<void>> SegmentRewrite::Flush(size_t bytes_min) {
+  if (buffer_.empty() || buffer_.size() < bytes_min) co_return Result<void>();
+  if (size() > INT32_MAX) {
+    co_return Fail(Error::Kind::kInvalid, "the batches do not fit into a segment of 2 GiB");
+  }
+  const uint64_t position = std::exchange(written_bytes_, size());
+  co_return co_await WriteFile(file_, position,
+                               Pieces(1, Bytes::FromString(std::exchange(buffer_, {}))),
+                               host::WriteHint::kBackground);
+}
+
+}  // namespace
+
+host::Task<Result<Replacement>> RewriteSegment(LogState* log, SegmentScan* scan, std::string path,
+                                               BatchSource source) {
+  SegmentRewrite rewrite(log, std::move(path), std::move(source));
+  co_return co_await rewrite.Run(scan);
+}
+
+}  // namespace weir::log
