@@ -288,6 +288,10 @@ class ClusterReader {
     if (!Has(Kind::kMirror, all)) co_return;
     for (const admin::Mirror& mirror : all->mirrors()) {
       Add(Kind::kMirror, ShortName(mirror.name())).fields = FieldsOf(mirror.spec());
+      if (!mirror.spec().predates_roles_and_quotas()) continue;
+      const Id id{Kind::kMirror, ShortName(mirror.name())};
+      state_.inexpressible.emplace(
+          id, "the fact that " + id.ToString() + " copies neither roles nor quotas");
     }
   }
 

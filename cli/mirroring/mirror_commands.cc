@@ -120,6 +120,7 @@ host::Task<int> UpdateMirror(Cluster& cluster, Common common, MirrorOptions opti
   if (spec.predates_roles_and_quotas()) {
     if (options.copies_roles_and_quotas) {
       definition->spec.set_predates_roles_and_quotas(false);
+      definition->spec.set_exclude_quotas(!options.spec.copies_quotas.value_or(true));
     } else if (options.spec.copies_quotas.value_or(false)) {
       co_return Complain(
           "this mirror was created before mirrors copied roles and quotas; to copy "

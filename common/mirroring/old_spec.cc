@@ -11,7 +11,6 @@
 namespace weir::mirror {
 
 metadata::Mirror WithCurrentSpec(const metadata::Image& image, metadata::Mirror mirror) {
-  constexpr int32_t kFirstLevelWithRolesAndQuotas = 15;
   const int32_t* level = image.features.Find(metadata::kMetadataFeature);
   if (level == nullptr || *level >= kFirstLevelWithRolesAndQuotas) return mirror;
   admin::v1::MirrorSpec spec;

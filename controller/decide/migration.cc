@@ -15,15 +15,22 @@
 #include "proto/metadata/records.pb.h"
 
 namespace weir::decide {
+namespace {
+
+int32_t StoredLevel(const metadata::Image& image) {
+  const int32_t* stored = image.features.Find(metadata::kMetadataFeature);
+  return stored != nullptr ? *stored : 0;
+}
+
+}  // namespace
 
 std::optional<metadata::v1::Entry> NextMigrationEntry(const metadata::Image& image,
                                                       std::span<const FeatureMigration> features) {
-  const int32_t* stored = image.features.Find(metadata::kMetadataFeature);
-  const int32_t level = stored != nullptr ? *stored : 0;
+  const int32_t level = StoredLevel(image);
   if (level >= metadata::kOldestLevel) return std::nullopt;
   Draft draft(image);
   const auto migrates = [&](FeatureMigration migrate) { return migrate(draft, level); };
-  if (std::ranges::all_of(features, migrates)) {
+  if (std::ranges::all_of(features, migrates) && StoredLevel(draft.image()) == level) {
     draft.Add(metadata::ToFeatureRecord(metadata::kMetadataFeature, metadata::kOldestLevel));
   }
   return std::move(draft).Finish(Decided{}).entry;

@@ -19,15 +19,15 @@ namespace weir::compat {
 namespace {
 
 // The step that CHANGELOG.md asks of a script, because a setting that destroys needs consent.
-std::string Upgraded(const Step& recorded) {
+std::string Upgraded(const Step& recorded, const std::string& level) {
   std::string step = recorded.what;
   const bool has_succeeded = recorded.answers.contains("ok") || recorded.answers.contains("exit 0");
   // The session raises the level to its own highest, which the migration has left behind.
   static const std::regex old_level(
-      R"((feature upgrade metadata |features/metadata", "level": )(1[0-5]|\d)\b)");
+      R"((feature upgrade metadata |features/metadata", "level": )(1[0-6]|\d)\b)");
   if (std::smatch found; has_succeeded && std::regex_search(step, found, old_level)) {
     step.replace(static_cast<size_t>(found.position(2)), static_cast<size_t>(found.length(2)),
-                 "16");
+                 level);
   }
   return step.starts_with("$ weir config set ") && !step.contains(" --yes") ? step + " --yes"
                                                                             : step;
@@ -148,14 +148,22 @@ std::string CopiesRolesAndQuotas(const std::string& mirror) {
                   " .copies_roles, .copies_quotas]'");
 }
 
-void ExpectMirrorCopiesWhatItDid(const std::string& version) {
+bool HasOldMirror(const std::string& version) {
   constexpr int kFirstVersionThatMirrorsRolesAndQuotas = 17;
   const int number = std::stoi(version.substr(1));
-  const bool is_old =
-      number >= kFirstVersionWithMirrors && number < kFirstVersionThatMirrorsRolesAndQuotas;
-  if (number >= kFirstVersionWithMirrors) {
-    EXPECT_EQ(CopiesRolesAndQuotas("origin"), is_old ? "[false,false]\n" : "[true,true]\n");
-  }
+  return number >= kFirstVersionWithMirrors && number < kFirstVersionThatMirrorsRolesAndQuotas;
+}
+
+// Of the feature `metadata`, once the cluster has started.
+std::string LevelOf(const std::string& version) {
+  const bool has_highest = std::stoi(version.substr(1)) >= kFirstVersionThatTiersByDefault;
+  return has_highest || HasOldMirror(version) ? "17" : "16";
+}
+
+void ExpectMirrorCopiesWhatItDid(const std::string& version) {
+  if (std::stoi(version.substr(1)) < kFirstVersionWithMirrors) return;
+  EXPECT_EQ(CopiesRolesAndQuotas("origin"),
+            HasOldMirror(version) ? "[false,false]\n" : "[true,true]\n");
 }
 
 class Stored : public testing::TestWithParam<std::string> {
@@ -254,7 +262,7 @@ TEST_P(Stored, ByAStoppedClusterOpensWholeAndAnswersAsItDid) {
     if (may_have_ended &&
         (step.what.contains("weir operation") || step.what.contains("Operations/")))
       continue;
-    const Lines answers = session.Do(Upgraded(step));
+    const Lines answers = session.Do(Upgraded(step, LevelOf(GetParam())));
     EXPECT_EQ(Missing(step.answers, answers), "") << step.what << "\n" << session.trouble();
   }
 }
@@ -266,7 +274,7 @@ TEST_P(Stored, IsRaisedToTheOldestLevelAndKeepsWhatItDid) {
   SetWords(cluster);
   const int version = std::stoi(GetParam().substr(1));
   EXPECT_EQ(OutputOf("weir feature list --format json | jq '.[0].level'"),
-            version < kFirstVersionThatTiersByDefault ? "16\n" : "17\n");
+            LevelOf(GetParam()) + "\n");
   const std::string manifest = OutputOf("weir export");
   const bool has_kept_one_backup = version >= 7 && version < 12;
   EXPECT_EQ(manifest.contains("weir.remote.backup.retention.ms"), has_kept_one_backup) << manifest;
@@ -281,7 +289,8 @@ TEST_F(OldMirror, CopiesRolesAndQuotasOnlyWhenToldTo) {
   ASSERT_TRUE(cluster.Start(&said)) << said;
   SetWords(cluster);
   EXPECT_TRUE(OutputOf("! weir mirror update origin --quotas 2>&1").contains("--roles-and-quotas"));
-  OutputOf("weir mirror update origin --throttle 5MB");
+  OutputOf("weir mirror update origin --no-quotas");
+  EXPECT_TRUE(OutputOf("weir export").contains("copies neither roles nor quotas"));
   EXPECT_EQ(CopiesRolesAndQuotas("origin"), "[false,false]\n");
   OutputOf("weir mirror update origin --roles-and-quotas");
   EXPECT_EQ(CopiesRolesAndQuotas("origin"), "[true,true]\n");

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 #include "common/base/ids.h"
 #include "common/metadata/features.h"
@@ -37,7 +38,11 @@ class OldMirrors : public testing::Test {
       EXPECT_LE(entry->ByteSizeLong(), kEntryBytesMax);
       image_ = machine_.Apply(image_, *entry, {++count, 1});
     }
-    EXPECT_EQ(*image_.features.Find(metadata::kMetadataFeature), metadata::kOldestLevel);
+    // The last release may join only if it would treat every mirror as this one does.
+    const bool is_marked = std::cmp_less(CountThatCopyQuotas(), image_.mirrors.size());
+    EXPECT_EQ(*image_.features.Find(metadata::kMetadataFeature),
+              is_marked ? metadata::kSafeDefaultsLevel : metadata::kOldestLevel);
+    EXPECT_EQ(image_.configs.size(), is_marked ? 1U : 0U);
     return count;
   }
 
