@@ -18,6 +18,7 @@ class Machine {
   bool Open() {
     auto opened = t.TryOpen();
     if (!opened) return Wrong("it does not open: " + opened.error().message);
+    if (t.journal->has_lost_records()) return Wrong("it takes a crash for corruption");
     for (size_t i = 0; i < disks_.size(); ++i) {
       logs_[i] = std::make_unique<ModelLog>(t.world, PartitionOf(static_cast<int>(i)), disks_[i]);
       std::string wrong = logs_[i]->Open(*t.journal);
@@ -45,6 +46,10 @@ class Machine {
         log.is_deaf = !log.is_deaf;
         if (!log.is_deaf) log.OnSyncWanted();
         return;
+      case 4:
+      case 5:
+      case 6:
+        return t.world.Advance(kIdle);
       default:
         log.Append(std::to_string(told_) + std::string(random() % 3000, '.'));
     }
@@ -151,16 +156,12 @@ TEST(Crash, LifeAfterLifeLosesNothingThatWasCommitted) {
 
 TEST(Crash, DuringAStartHarmsNothing) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
-    for (int steps = 0; steps < 20; ++steps) {
+    for (int steps = 0; steps < 40; ++steps) {
       Machine machine(seed, 3);
       ASSERT_TRUE(machine.Open()) << machine.why;
       RunSteps(machine, 300 + 7 * static_cast<int>(seed));
       machine.Crash();
-      Result<void> opened;
-      machine.t.StartOpening(&opened);
-      for (int i = 0; i < steps; ++i) machine.t.world.RunOne();
-      machine.t.journal.reset();
-      machine.t.world.Crash();
+      machine.t.CrashWhileOpening(steps);
       ASSERT_TRUE(machine.Open()) << machine.why << "; seed " << seed << " steps " << steps;
     }
   }

@@ -4,8 +4,9 @@
 #include <glog/logging.h>
 
 #include <algorithm>
-#include <map>
+#include <utility>
 
+#include "common/base/planted_bug.h"
 #include "common/codec/crc32c.h"
 #include "common/codec/reader.h"
 #include "common/codec/writer.h"
@@ -13,128 +14,177 @@
 namespace weir::journal {
 namespace {
 
-constexpr std::string_view kFileMark = "weirjrn1";
-constexpr uint32_t kFrameMark = 0x574a4652;
+// The format follows as one digit.
+constexpr std::string_view kFileMark = "weirjrn";
+constexpr uint32_t kFrameMark = 0x574a4632;
 constexpr size_t kIdBytes = 16;
 
-using Frames = std::map<uint64_t, FoundFrame>;
+// A frame up to this size is written as one piece: to copy it costs less than to name its pieces.
+constexpr size_t kJoinedBytesMax = 128 << 10;
 
-std::string Number(uint64_t value) { return std::to_string(value); }
-
-std::unexpected<Error> Missing(uint64_t sequence, const FoundFrame& head) {
-  return Fail(Error::Kind::kCorrupt, "frame " + Number(sequence) +
-                                         ", which was on stable storage, is damaged or gone; " +
-                                         "frames " + Number(head.head.needed) + " to " +
-                                         Number(head.head.sequence) + " are needed");
+// Reads a checksum, and compares it with all of `bytes` that `in` has read.
+bool ReadChecksum(codec::Reader& in, std::string_view bytes) {
+  const uint32_t sum = codec::Crc32c(bytes.substr(0, bytes.size() - in.rest().size()));
+  return in.Fixed<uint32_t>() == sum && !in.failed();
 }
 
-struct Walk {
-  // Newest first.
-  std::vector<FoundFrame> chain;
-  // The frame that was looked for and is not there.
-  std::optional<uint64_t> hole;
-};
+// As much of the range as a short file has.
+std::string_view RangeOf(std::string_view bytes, uint64_t from, uint64_t length) {
+  return bytes.substr(std::min<uint64_t>(from, bytes.size()), length);
+}
 
-Walk WalkBack(const Frames& frames, const FoundFrame& head) {
-  Walk walk{{head}, {}};
-  while (walk.chain.back().head.sequence > head.head.needed) {
-    uint64_t previous = walk.chain.back().head.previous;
-    auto found = frames.find(previous);
-    if (found == frames.end() || previous < head.head.needed) {
-      walk.hole = std::max(previous, head.head.needed);
-      break;
-    }
-    walk.chain.push_back(found->second);
+// The summary that `bytes` begin with, if it is intact and of frame `sequence`; otherwise empty.
+std::string_view IntactSummary(std::string_view bytes, uint64_t sequence, const Uuid& file) {
+  const auto head = FrameHead::Decode(bytes, file);
+  if (!head || head->sequence != sequence) return {};
+  const uint64_t size = FrameHead::SummaryBytes(head->records);
+  if (bytes.size() < size) return {};
+  bytes = bytes.substr(0, size);
+  return codec::Crc32c(bytes.substr(FrameHead::kBytes)) == head->checksum ? bytes : "";
+}
+
+std::optional<std::vector<Frame::Record>> RecordsOf(const FrameHead& head, std::string_view summary,
+                                                    std::string_view bytes) {
+  if (summary.empty()) return std::nullopt;
+  codec::Reader table(summary.substr(FrameHead::kBytes));
+  std::vector<Frame::Record> records;
+  uint64_t at = summary.size() + head.repeated_bytes;
+  while (!table.rest().empty()) {
+    const auto record = RecordHead::Decode(table.Run(RecordHead::kBytes));
+    const auto checksum = table.Fixed<uint32_t>();
+    if (!record) return std::nullopt;
+    const std::string_view batch = RangeOf(bytes, at, record->body_bytes());
+    const bool is_intact = batch.size() == record->length && !batch.empty() &&
+                           (codec::Crc32c(batch) == checksum ||
+                            PLANTED_BUG("journal: a batch is not compared with its checksum"));
+    records.push_back({.head = *record});
+    if (is_intact) records.back().position = BytesAt(head.position) + at;
+    at += record->body_bytes();
   }
-  return walk;
+  return records;
 }
 
 }  // namespace
 
+// Every format begins with the same three fields, so that a newer one is told from corruption.
 std::string FileHead::Encode() const {
   std::string bytes(kFileMark);
-  bytes += id.ToBytes();
-  uint32_t sum = codec::Crc32c(bytes);
-  codec::Writer(&bytes).Fixed(sum);
+  codec::Writer out(&bytes);
+  out.Fixed(static_cast<uint8_t>('0' + format));
+  out.Run(id.ToBytes());
+  out.Fixed(codec::Crc32c(bytes));
+  out.Fixed(sequence);
+  out.Fixed(previous);
+  out.Fixed(codec::Crc32c(bytes));
   bytes.resize(kBlockBytes);
   return bytes;
 }
 
 std::optional<FileHead> FileHead::Decode(std::string_view bytes) {
   codec::Reader in(bytes);
-  std::string_view mark = in.Run(kFileMark.size());
-  auto id = Uuid::FromBytes(in.Run(kIdBytes));
-  auto sum = in.Fixed<uint32_t>();
-  if (in.failed() || !id || mark != kFileMark) return std::nullopt;
-  if (codec::Crc32c(bytes.substr(0, kFileMark.size() + kIdBytes)) != sum) return std::nullopt;
-  return FileHead{*id};
+  if (in.Run(kFileMark.size()) != kFileMark) return std::nullopt;
+  const int format = in.Fixed<uint8_t>() - '0';
+  const auto id = Uuid::FromBytes(in.Run(kIdBytes));
+  if (!id || !ReadChecksum(in, bytes)) return std::nullopt;
+  FileHead head{.id = *id, .format = format};
+  if (format != kFormat) return head;
+  head.sequence = in.Fixed<uint64_t>();
+  head.previous = in.Fixed<uint64_t>();
+  return ReadChecksum(in, bytes) ? std::optional(head) : std::nullopt;
+}
+
+bool FrameHead::is_sound() const {
+  return previous < sequence && needed <= sequence && needed > 0 && bytes > 0 &&
+         position < ring_blocks && blocks() <= ring_blocks - position;
 }
 
 std::string FrameHead::Encode(const Uuid& file) const {
-  std::string body;
-  codec::Writer out(&body);
+  std::string encoded;
+  encoded.reserve(kBytes);
+  codec::Writer out(&encoded);
+  out.Fixed(kFrameMark);
   out.Run(file.ToBytes());
   out.Fixed(sequence);
   out.Fixed(previous);
   out.Fixed(needed);
-  out.Fixed(synced);
-  out.Fixed(length);
+  out.Fixed(position);
+  out.Fixed(ring_blocks);
+  out.Fixed(records);
   out.Fixed(checksum);
-  std::string bytes;
-  codec::Writer head(&bytes);
-  head.Fixed(kFrameMark);
-  head.Fixed(codec::Crc32c(body));
-  bytes += body;
-  CHECK_EQ(bytes.size(), kBytes);
-  return bytes;
+  out.Fixed(repeated_bytes);
+  out.Fixed(bytes);
+  out.Fixed(codec::Crc32c(encoded));
+  CHECK_EQ(encoded.size(), kBytes);
+  return encoded;
 }
 
 std::optional<FrameHead> FrameHead::Decode(std::string_view bytes, const Uuid& file) {
-  if (bytes.size() < kBytes) return std::nullopt;
-  codec::Reader in(bytes.substr(0, kBytes));
+  codec::Reader in(bytes);
   if (in.Fixed<uint32_t>() != kFrameMark) return std::nullopt;
-  auto sum = in.Fixed<uint32_t>();
-  if (codec::Crc32c(in.rest()) != sum) return std::nullopt;
-  auto id = Uuid::FromBytes(in.Run(kIdBytes));
-  if (id != file) return std::nullopt;
+  if (Uuid::FromBytes(in.Run(kIdBytes)) != file) return std::nullopt;
   FrameHead head;
   head.sequence = in.Fixed<uint64_t>();
   head.previous = in.Fixed<uint64_t>();
   head.needed = in.Fixed<uint64_t>();
-  head.synced = in.Fixed<uint64_t>();
-  head.length = in.Fixed<uint32_t>();
+  head.position = in.Fixed<uint64_t>();
+  head.ring_blocks = in.Fixed<uint64_t>();
+  head.records = in.Fixed<uint32_t>();
   head.checksum = in.Fixed<uint32_t>();
-  bool is_sound = head.previous < head.sequence && head.synced < head.sequence &&
-                  head.needed <= head.sequence && head.needed > 0;
-  return is_sound ? std::optional(head) : std::nullopt;
+  head.repeated_bytes = in.Fixed<uint32_t>();
+  head.bytes = in.Fixed<uint32_t>();
+  const bool is_valid =
+      ReadChecksum(in, bytes) && head.is_sound() && SummaryBytes(head.records) <= head.bytes;
+  return is_valid ? std::optional(head) : std::nullopt;
 }
 
-Result<std::vector<FoundFrame>> FindChain(const std::vector<FoundFrame>& found) {
-  Frames frames;
-  // Heads of what was torn, or partly written over, say as well what had to be there before.
-  uint64_t synced = 0;
-  for (const FoundFrame& frame : found) {
-    synced = std::max(synced, frame.head.synced);
-    if (!frame.whole) continue;
-    auto [there, added] = frames.try_emplace(frame.head.sequence, frame);
-    if (!added) {
-      return Fail(Error::Kind::kCorrupt,
-                  "frame " + Number(frame.head.sequence) + " is there twice, at blocks " +
-                      Number(there->second.position) + " and " + Number(frame.position));
-    }
+Frame Frame::Decode(const FrameHead& head, std::string_view bytes, std::string_view copy,
+                    const Uuid& file) {
+  Frame frame{.head = head};
+  const std::string_view own = IntactSummary(bytes, head.sequence, file);
+  frame.summary = own.empty() ? IntactSummary(copy, head.sequence, file) : own;
+  frame.repeated =
+      IntactSummary(RangeOf(bytes, FrameHead::SummaryBytes(head.records), head.repeated_bytes),
+                    head.previous, file);
+  frame.records = RecordsOf(head, frame.summary, bytes);
+  frame.is_whole =
+      !own.empty() && frame.records && std::ranges::none_of(*frame.records, &Record::is_corrupt);
+  return frame;
+}
+
+FrameBuilder::FrameBuilder(size_t records) {
+  summary_.reserve(FrameHead::SummaryBytes(records));
+  summary_.resize(FrameHead::kBytes);
+  pieces_.emplace_back();
+}
+
+void FrameBuilder::Add(const RecordHead& record, Pieces batch) {
+  CHECK_EQ(SizeOf(batch), record.body_bytes());
+  uint32_t checksum = 0;
+  for (Bytes& piece : batch) {
+    checksum = codec::Crc32c(piece.view(), checksum);
+    pieces_.push_back(std::move(piece));
   }
-  for (auto newest = frames.rbegin(); newest != frames.rend(); ++newest) {
-    const FoundFrame& head = newest->second;
-    if (synced > head.head.sequence) return Missing(synced, head);
-    Walk walk = WalkBack(frames, head);
-    if (!walk.hole) {
-      std::ranges::reverse(walk.chain);
-      return std::move(walk.chain);
-    }
-    if (*walk.hole <= head.head.synced) return Missing(*walk.hole, head);
-    // It came to the disk before one that it follows, and that one never did: neither was told.
-  }
-  return Fail(Error::Kind::kCorrupt, "it holds no frame, and never did without one");
+  record.Encode(&summary_);
+  codec::Writer(&summary_).Fixed(checksum);
+}
+
+FrameBuilder::Built FrameBuilder::Finish(FrameHead head, std::string_view repeated,
+                                         const Uuid& file) && {
+  const std::string_view table = std::string_view(summary_).substr(FrameHead::kBytes);
+  head.records = static_cast<uint32_t>(table.size() / FrameHead::kEntryBytes);
+  head.checksum = codec::Crc32c(table);
+  head.repeated_bytes = static_cast<uint32_t>(repeated.size());
+  head.bytes = static_cast<uint32_t>(summary_.size() + repeated.size() + SizeOf(pieces_));
+  summary_.replace(0, FrameHead::kBytes, head.Encode(file));
+  std::string summaries;
+  summaries.reserve(summary_.size() + repeated.size());
+  summaries.append(summary_).append(repeated);
+  pieces_.front() = Bytes::FromString(std::move(summaries));
+  static const Bytes kZeros = Bytes::FromString(std::string(kBlockBytes, '\0'));
+  const uint64_t rest = head.blocks() * kBlockBytes - head.bytes;
+  if (rest > 0) pieces_.push_back(kZeros.Slice(0, rest));
+  if (head.bytes <= kJoinedBytesMax) pieces_ = {Join(pieces_)};
+  return {head, std::move(summary_), std::move(pieces_)};
 }
 
 }  // namespace weir::journal

@@ -15,48 +15,32 @@ const PartitionId kFirst{TopicId(Uuid::FromRandom(1, 2)), PartitionIndex(3)};
 const PartitionId kSecond{TopicId(Uuid::FromRandom(1, 2)), PartitionIndex(4)};
 const Uuid kFile = Uuid::FromRandom(7, 8);
 
-FoundFrame FrameOf(uint64_t sequence, uint64_t previous, uint64_t needed, uint64_t synced,
-                   bool whole = true) {
-  return {{sequence, previous, needed, synced, 0, 0}, sequence, whole};
-}
-
-std::vector<uint64_t> ChainOf(const std::vector<FoundFrame>& found) {
-  auto chain = FindChain(found);
-  std::vector<uint64_t> sequences;
-  if (!chain) return sequences;
-  for (const FoundFrame& frame : *chain) sequences.push_back(frame.head.sequence);
-  return sequences;
+std::string Encoded(const RecordHead& head) {
+  std::string bytes;
+  head.Encode(&bytes);
+  return bytes;
 }
 
 TEST(Record, ReadsBackWhatItWrote) {
-  RecordHead append{kFirst, RecordKind::kAppend, Offset(10), Offset(12), LeaderEpoch(5), 4};
-  RecordHead forget{.partition = kSecond, .kind = RecordKind::kForget};
-  std::string frame = append.Encode() + "abcd" + forget.Encode();
-  RecordReader reader(frame);
-  auto first = reader.Next();
-  ASSERT_TRUE(first);
-  EXPECT_EQ(first->head, append);
-  EXPECT_EQ(frame.substr(first->position, 4), "abcd");
-  EXPECT_EQ(reader.Next()->head, forget);
-  EXPECT_FALSE(reader.Next());
-  EXPECT_FALSE(reader.failed());
+  for (RecordHead head :
+       {RecordHead{kFirst, RecordKind::kAppend, Offset(10), Offset(12), LeaderEpoch(5), 4},
+        RecordHead{kFirst, RecordKind::kIdentifier, Offset(10), Offset(12), LeaderEpoch(5), 4},
+        RecordHead{.partition = kSecond, .kind = RecordKind::kForget}}) {
+    EXPECT_EQ(Encoded(head).size(), RecordHead::kBytes);
+    EXPECT_EQ(RecordHead::Decode(Encoded(head)), head);
+  }
 }
 
 TEST(Record, RefusesWhatIsNone) {
   RecordHead append{kFirst, RecordKind::kAppend, Offset(10), Offset(12), LeaderEpoch(5), 4};
-  for (const std::string& frame :
-       {append.Encode() + "abc", append.Encode().substr(1), std::string(45, '\x09'),
-        RecordHead{kFirst, RecordKind::kAppend, Offset(10), Offset(10), LeaderEpoch(5), 4}
-                .Encode() +
-            "abcd"}) {
-    RecordReader reader(frame);
-    EXPECT_FALSE(reader.Next());
-    EXPECT_TRUE(reader.failed());
-  }
+  EXPECT_FALSE(RecordHead::Decode(Encoded(append).substr(0, RecordHead::kBytes - 1)));
+  EXPECT_FALSE(RecordHead::Decode(std::string(RecordHead::kBytes, '\x09')));
+  append.end = append.offset;
+  EXPECT_FALSE(RecordHead::Decode(Encoded(append)));
 }
 
 TEST(Frame, ReadsBackItsHeadForItsOwnFileAlone) {
-  FrameHead head{7, 6, 3, 6, 100, 200};
+  FrameHead head{7, 6, 3, 2, 15, 1, 200, 80, 4096};
   std::string bytes = head.Encode(kFile);
   EXPECT_EQ(FrameHead::Decode(bytes, kFile), head);
   EXPECT_FALSE(FrameHead::Decode(bytes, Uuid::FromRandom(9, 9)));
@@ -66,44 +50,8 @@ TEST(Frame, ReadsBackItsHeadForItsOwnFileAlone) {
     EXPECT_FALSE(FrameHead::Decode(flipped, kFile)) << i;
   }
   EXPECT_EQ(head.blocks(), 1u);
-  head.length = 4096 - 64;
-  EXPECT_EQ(head.blocks(), 1u);
-  ++head.length;
+  ++head.bytes;
   EXPECT_EQ(head.blocks(), 2u);
-}
-
-TEST(Chain, GoesFromTheFirstThatIsNeededToTheNewest) {
-  EXPECT_EQ(
-      ChainOf({FrameOf(4, 3, 2, 3), FrameOf(1, 0, 1, 0), FrameOf(2, 1, 1, 1), FrameOf(3, 2, 2, 2)}),
-      (std::vector<uint64_t>{2, 3, 4}));
-  EXPECT_EQ(ChainOf({FrameOf(4, 3, 4, 3), FrameOf(1, 0, 1, 0)}), std::vector<uint64_t>{4});
-}
-
-TEST(Chain, PassesOverAWriteThatWasTorn) {
-  EXPECT_EQ(ChainOf({FrameOf(2, 1, 1, 1), FrameOf(1, 0, 1, 0), FrameOf(3, 2, 1, 2, false)}),
-            (std::vector<uint64_t>{1, 2}));
-  // Two were under way: the later one came through.
-  EXPECT_EQ(ChainOf({FrameOf(1, 0, 1, 0), FrameOf(2, 1, 1, 1), FrameOf(4, 3, 1, 2)}),
-            (std::vector<uint64_t>{1, 2}));
-  // And what came after a start that passed over it knows nothing of it.
-  EXPECT_EQ(
-      ChainOf({FrameOf(1, 0, 1, 0), FrameOf(2, 1, 1, 1), FrameOf(4, 3, 1, 2), FrameOf(5, 2, 1, 2)}),
-      (std::vector<uint64_t>{1, 2, 5}));
-}
-
-TEST(Chain, RefusesWhereWhatWasSyncedIsGone) {
-  // In the middle.
-  EXPECT_FALSE(FindChain({FrameOf(1, 0, 1, 0), FrameOf(3, 2, 1, 2)}));
-  EXPECT_FALSE(FindChain({FrameOf(1, 0, 1, 0), FrameOf(2, 1, 1, 1, false), FrameOf(3, 2, 1, 2)}));
-  // The first that is needed.
-  EXPECT_FALSE(FindChain({FrameOf(2, 1, 1, 1), FrameOf(3, 2, 1, 2)}));
-  // The newest but one: the head of a torn write says that it was there.
-  EXPECT_FALSE(
-      FindChain({FrameOf(1, 0, 1, 0), FrameOf(2, 1, 1, 1, false), FrameOf(3, 2, 1, 2, false)}));
-  EXPECT_FALSE(FindChain({}));
-  auto missing = FindChain({FrameOf(1, 0, 1, 0), FrameOf(3, 2, 1, 2)});
-  EXPECT_EQ(missing.error().kind, Error::Kind::kCorrupt);
-  EXPECT_NE(missing.error().message.find("frame 2"), std::string::npos) << missing.error();
 }
 
 Ring RingOf(uint64_t blocks, const std::vector<std::pair<uint64_t, uint64_t>>& places) {
@@ -118,25 +66,25 @@ Ring RingOf(uint64_t blocks, const std::vector<std::pair<uint64_t, uint64_t>>& p
 
 TEST(Ring, WritesBehindTheNewestAndThenAtTheFrontAgain) {
   Ring ring = RingOf(16, {{0, 4}, {4, 4}, {8, 4}});
-  EXPECT_EQ(ring.Place(2), 12u);
-  EXPECT_FALSE(ring.Place(5)) << "block 0 is needed";
+  EXPECT_EQ(ring.Place(2, 1), 12u);
+  EXPECT_FALSE(ring.Place(5, 1)) << "block 0 is needed";
   ring.Free(2);
-  EXPECT_EQ(ring.Place(4), 12u);
-  EXPECT_FALSE(ring.Place(5));
+  EXPECT_EQ(ring.Place(4, 1), 12u);
+  EXPECT_FALSE(ring.Place(5, 1));
   ring.Free(3);
-  EXPECT_EQ(ring.Place(5), 0u);
+  EXPECT_EQ(ring.Place(5, 1), 0u);
 }
 
 TEST(Ring, AlwaysLeavesABlockForAFrameThatMakesRoom) {
   Ring ring = RingOf(16, {{0, 4}, {4, 4}, {8, 4}});
-  EXPECT_EQ(ring.Place(3), 12u);
-  EXPECT_FALSE(ring.Place(4));
-  EXPECT_EQ(ring.Place(4, true), 12u);
+  EXPECT_EQ(ring.Place(3, 1), 12u);
+  EXPECT_FALSE(ring.Place(4, 1));
+  EXPECT_EQ(ring.Place(4, 0), 12u);
   Ring wrapped = RingOf(16, {{4, 4}, {8, 8}, {0, 3}});
-  EXPECT_FALSE(wrapped.Place(1));
-  EXPECT_EQ(wrapped.Place(1, true), 3u);
+  EXPECT_FALSE(wrapped.Place(1, 1));
+  EXPECT_EQ(wrapped.Place(1, 0), 3u);
   Ring full = RingOf(16, {{4, 4}, {8, 8}, {0, 4}});
-  EXPECT_FALSE(full.Place(1, true)) << "where front and head meet, all is taken";
+  EXPECT_FALSE(full.Place(1, 0)) << "where front and head meet, all is taken";
 }
 
 TEST(Ring, NeverGivesWhatIsHeld) {
@@ -148,9 +96,9 @@ TEST(Ring, NeverGivesWhatIsHeld) {
       state = state * 6364136223846793005u + 1442695040888963407u;
       uint64_t blocks = 1 + (state >> 33) % 6;
       if ((state >> 40) % 3 == 0) ring.Free(ring.frames().back().sequence - (state >> 50) % 3);
-      auto at = ring.Place(blocks);
+      auto at = ring.Place(blocks, 1);
       if (!at) {
-        ASSERT_TRUE(ring.Place(1, true));
+        ASSERT_TRUE(ring.Place(1, 0));
         ring.Free(ring.frames().back().sequence);
         continue;
       }
@@ -206,8 +154,8 @@ TEST(Unsynced, NeedsTheOldestOfAllPartitions) {
 
 class Fold {
  public:
-  std::string Append(int64_t base, int64_t end) {
-    return Apply({kFirst, RecordKind::kAppend, Offset(base), Offset(end), LeaderEpoch(1), 1});
+  void Append(int64_t base, int64_t end) {
+    Apply({kFirst, RecordKind::kAppend, Offset(base), Offset(end), LeaderEpoch(1), 1});
   }
   void Forget() { Apply({.partition = kFirst}); }
   Tail TailOf() {
@@ -216,9 +164,9 @@ class Fold {
   }
 
  private:
-  std::string Apply(const RecordHead& head) {
+  void Apply(const RecordHead& head) {
     ++ticket_;
-    return fold_.Apply(head, ticket_.value(), ticket_);
+    fold_.Apply(head, ticket_.value(), ticket_);
   }
   TailFold fold_;
   Ticket ticket_;
@@ -230,15 +178,15 @@ Extent ExtentOf(uint64_t position, int64_t base, int64_t end) {
 
 TEST(Tail, HoldsWhatWasAppended) {
   Fold fold;
-  EXPECT_EQ(fold.Append(5, 7), "");
-  EXPECT_EQ(fold.Append(7, 9), "");
+  fold.Append(5, 7);
+  fold.Append(7, 9);
   EXPECT_EQ(fold.TailOf(), (Tail{ExtentOf(1, 5, 7), ExtentOf(2, 7, 9)}));
 }
 
 TEST(Tail, KeepsWhatPrecedesAGap) {
   Fold fold;
   fold.Append(5, 7);
-  EXPECT_EQ(fold.Append(8, 9), "");
+  fold.Append(8, 9);
   EXPECT_EQ(fold.TailOf(), (Tail{ExtentOf(1, 5, 7), ExtentOf(2, 8, 9)}));
 }
 
@@ -246,17 +194,19 @@ TEST(Tail, GivesOffsetsAnewOnceAllIsForgotten) {
   Fold fold;
   fold.Append(5, 7);
   fold.Forget();
-  EXPECT_EQ(fold.Append(2, 3), "");
+  fold.Append(2, 3);
   EXPECT_EQ(fold.TailOf(), Tail{ExtentOf(3, 2, 3)});
   fold.Append(2, 3);
   fold.Forget();
   EXPECT_TRUE(fold.TailOf().empty());
 }
 
-TEST(Tail, RefusesToAppendBelowTheEnd) {
+TEST(Tail, TakesAnOverlapForALostForget) {
   Fold fold;
+  fold.Append(3, 5);
   fold.Append(5, 7);
-  EXPECT_NE(fold.Append(6, 8), "");
+  fold.Append(6, 8);
+  EXPECT_EQ(fold.TailOf(), Tail{ExtentOf(3, 6, 8)});
 }
 
 }  // namespace

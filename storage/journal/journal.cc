@@ -11,8 +11,6 @@
 namespace weir::journal {
 namespace {
 
-constexpr uint64_t kBytesMin = 64 << 10;
-
 class FileStream final : public Stream {
  public:
   FileStream(std::shared_ptr<Writer> writer, PartitionId partition)
@@ -87,8 +85,10 @@ host::Task<Result<std::unique_ptr<Journal>>> Open(host::Host host, std::string p
                                                   JournalOptions options) {
   auto opened = co_await OpenFrames(host, path, options);
   if (!opened) co_return std::unexpected(opened.error().While("opening the journal"));
-  co_return std::make_unique<FileJournal>(
-      std::make_shared<Writer>(host, std::move(path), options, std::move(*opened)));
+  const bool has_records = opened->summary.size() > FrameHead::kBytes;
+  auto writer = std::make_shared<Writer>(host, std::move(path), options, std::move(*opened));
+  if (has_records) writer->ScheduleClosingFrame();
+  co_return std::make_unique<FileJournal>(std::move(writer));
 }
 
 }  // namespace

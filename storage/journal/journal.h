@@ -89,9 +89,8 @@ class Stream {
   // The bytes of one of its extents.
   virtual void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) = 0;
 
-  // Whole batches [base, end), the last of them of `epoch`. They begin where the last append ended,
-  // or beyond: then all below is in the segments, synced, and what was told of it is committed.
-  // Nothing where they are too much for the journal: then the segments have to be synced.
+  // One batch, of `epoch`. The log ended at `base` before it, and at `end` after it.
+  // Nothing where it is too much for the journal: then the segments have to be synced.
   virtual std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
                                        Pieces batches) = 0;
   // Records a batch of `length` bytes that bypassed the journal and is synced in its segment. The
@@ -144,8 +143,11 @@ class Journal {
   virtual Usage usage() const = 0;
 };
 
-// Opens the journal in the file `path`, or makes it. kCorrupt where anything is missing that was
-// committed. `host` outlives the journal.
+// Names the file beside a journal that has the second copy of its head.
+inline constexpr char kHeadCopySuffix[] = ".head";
+
+// Opens the journal in the file `path`, or makes it. Only an I/O error or a newer format fails
+// this; corruption does not. `host` outlives the journal.
 void OpenJournal(host::Host host, std::string path, JournalOptions options,
                  Callback<void(Result<std::unique_ptr<Journal>>)> done);
 

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,15 +15,39 @@
 #include <vector>
 
 #include "storage/journal/journal.h"
+#include "storage/log/files.h"
 #include "storage/log/memory_disk.h"
 
 namespace weir::journal {
 
 inline constexpr char kPath[] = "journal";
+inline const std::string kHeadCopyPath = std::string(kPath) + kHeadCopySuffix;
+// After so long without a frame, a journal writes its closing frame.
+inline constexpr Duration kIdle = std::chrono::seconds(1);
 
 inline PartitionId PartitionOf(int number) {
   return {TopicId(Uuid::FromRandom(1, static_cast<uint64_t>(number))), PartitionIndex(number)};
 }
+
+class WorldWithTimers : public log::MemoryWorld {
+ public:
+  using MemoryWorld::MemoryWorld;
+
+  TimerId RunAt(Instant when, Task task) override {
+    timers_.emplace(when, std::move(task));
+    return 0;
+  }
+  // Posts the timers that are due then.
+  void Advance(Duration time) {
+    Pass(time);
+    while (!timers_.empty() && timers_.begin()->first <= now) {
+      Post(std::move(timers_.extract(timers_.begin()).mapped()));
+    }
+  }
+
+ private:
+  std::multimap<Instant, Task> timers_;
+};
 
 class JournalFixture {
  public:
@@ -60,8 +85,31 @@ class JournalFixture {
     ASSERT_TRUE(closed) << closed.error();
   }
   std::string& file() { return *world.Find(kPath); }
+  std::string& head_copy() { return *world.Find(kHeadCopyPath); }
+  // The file has these bytes, also after a crash.
+  void Put(const std::string& path, std::string bytes) {
+    host::Spawn<Result<void>>(
+        log::WriteWholeFile(world, path, std::move(bytes), log::Durability::kSynced),
+        [](Result<void> wrote) { ASSERT_TRUE(wrote) << wrote.error(); });
+    world.RunAll();
+    world.SyncFolder("", [](Result<void>) {});
+    world.RunAll();
+  }
+  std::string Read(const Extent& extent) {
+    std::string text;
+    journal->Read(extent, [&](Result<Bytes> read) { text = read.value().ToString(); });
+    world.RunAll();
+    return text;
+  }
+  void CrashWhileOpening(int steps) {
+    Result<void> opened;
+    StartOpening(&opened);
+    for (int i = 0; i < steps; ++i) world.RunOne();
+    journal.reset();
+    world.Crash();
+  }
 
-  log::MemoryWorld world;
+  WorldWithTimers world;
   JournalOptions options;
   std::unique_ptr<Journal> journal;
 };
@@ -115,12 +163,12 @@ class ModelLog final : public StreamEvents {
   // Brings the segments up to what the journal has. Empty where that worked.
   std::string Open(Journal& journal) {
     stream_ = journal.Attach(id_, this);
-    const Tail tail = stream_->tail();
+    const Tail tail = journal.TailOf(id_);
     for (const Extent& extent : tail) {
-      if (extent.end <= segments.end()) continue;
+      if (extent.end <= segments.end() || !extent.has_copy) continue;
       if (extent.base != segments.end()) return "a gap before an extent";
       Result<Bytes> read = Fail(Error::Kind::kUnavailable, "not read");
-      stream_->Read(extent, [&](Result<Bytes> result) { read = result; });
+      journal.Read(extent, [&](Result<Bytes> result) { read = result; });
       world_.RunAll();
       if (!read) return read.error().message;
       segments.written.push_back({extent.base, extent.end, read->ToString()});

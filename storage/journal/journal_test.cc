@@ -263,35 +263,89 @@ TEST(Journal, TellsOnceThatItFailed) {
   }
 }
 
-TEST(Journal, RefusesAFileThatLacksWhatWasCommitted) {
-  for (int victim = 0; victim < 5; ++victim) {
+// How many frames the journal writes when so much time has passed.
+uint64_t FramesAfter(JournalFixture& t, Duration time) {
+  const uint64_t before = t.journal->frames();
+  t.world.Advance(time);
+  t.world.RunAll();
+  return t.journal->frames() - before;
+}
+
+TEST(Journal, WritesOneClosingFrameWhenItIsIdle) {
+  JournalFixture t(1, 512 << 10);
+  t.Open();
+  Logs logs(t, 1);
+  EXPECT_EQ(FramesAfter(t, kIdle), 0u);
+  for (int i = 0; i < 5; ++i) {
+    logs[0].Append("batch " + std::to_string(i));
+    t.world.RunAll();
+    EXPECT_EQ(FramesAfter(t, kIdle / 2), 0u);
+  }
+  EXPECT_EQ(FramesAfter(t, kIdle / 2), 1u);
+  EXPECT_EQ(FramesAfter(t, kIdle), 0u);
+  t.journal.reset();
+  t.file()[t.file().find("batch 4")] ^= 1;
+  t.Open();
+  EXPECT_EQ(t.journal->TailOf(PartitionOf(0)).size(), 5u);
+  EXPECT_EQ(FramesAfter(t, kIdle), 0u);
+}
+
+TEST(Journal, WritesTheClosingFrameThatACrashPrevented) {
+  JournalFixture t;
+  t.Open();
+  Logs logs(t, 1);
+  logs[0].Append("a");
+  t.world.RunAll();
+  std::mt19937_64 random(1);
+  logs.Reopen(random);
+  EXPECT_EQ(FramesAfter(t, kIdle), 1u);
+}
+
+TEST(Journal, WritesAnIdentifierOnlyWithAFrameThatIsDueAnyway) {
+  for (const std::string way : {"append", "idle", "forget", "close"}) {
     JournalFixture t;
     t.Open();
-    {
-      Logs logs(t, 1);
-      for (int i = 0; i < 6; ++i) {
-        logs[0].Append("some text");
-        t.world.RunAll();
-      }
+    Logs logs(t, 2);
+    logs[0].stream().AppendIdentifier(Offset(3), Offset(9), LeaderEpoch(2), 1 << 20);
+    EXPECT_EQ(FramesAfter(t, kIdle / 2), 0u);
+    if (way == "append") logs[1].Append("a");
+    if (way == "idle") {
+      EXPECT_EQ(FramesAfter(t, kIdle / 2), 1u);
+      EXPECT_EQ(FramesAfter(t, kIdle), 0u);
     }
+    if (way == "forget") t.journal->Forget(PartitionOf(7), [](Result<void>) {});
+    if (way == "close") t.Close();
+    t.world.RunAll();
+    EXPECT_EQ(t.journal->frames(), 1u) << way;
     t.journal.reset();
-    // One frame a block, and one at the front that is there from the beginning.
-    t.file()[kOffsetOfFrames + static_cast<size_t>(victim + 1) * kBlockBytes + 70] ^= 1;
-    auto opened = t.TryOpen();
-    ASSERT_FALSE(opened) << victim;
-    EXPECT_EQ(opened.error().kind, Error::Kind::kCorrupt);
-    EXPECT_NE(opened.error().message.find("journal"), std::string::npos);
+    t.Open();
+    EXPECT_EQ(t.journal->TailOf(PartitionOf(0)),
+              (Tail{{0, 1 << 20, Offset(3), Offset(9), LeaderEpoch(2), false}}));
   }
 }
 
-TEST(Journal, RefusesAnotherFile) {
-  JournalFixture t;
-  t.Open();
-  t.journal.reset();
-  t.file()[3] ^= 1;
-  auto opened = t.TryOpen();
-  ASSERT_FALSE(opened);
-  EXPECT_EQ(opened.error().kind, Error::Kind::kCorrupt);
+// Such frames need several blocks to be repeated, also by the frame that makes room.
+TEST(Journal, NeverStandsStillWithLongTablesAndLargeBatches) {
+  for (uint64_t seed = 1; seed <= 60; ++seed) {
+    JournalFixture t(seed, (16 + seed % 20) * kBlockBytes);
+    t.Open();
+    Logs logs(t, 2);
+    std::mt19937_64 random(seed);
+    for (int round = 0; round < 30; ++round) {
+      logs[0].is_deaf = true;
+      for (uint64_t i = random() % 500; i > 0; --i) logs[random() % 2].Append("x");
+      logs[1].Append(std::string(t.journal->progress().append_bytes_max, 'x'));
+      t.world.RunAll();
+      FramesAfter(t, kIdle * (random() % 2));
+      if (random() % 2 == 0) continue;
+      logs[0].is_deaf = false;
+      logs[0].OnSyncWanted();
+      t.world.RunAll();
+      ASSERT_EQ(logs[1].durable, logs.disks[1].end()) << "seed " << seed;
+      if (random() % 2 == 0) logs.Reopen(random);
+      ASSERT_FALSE(t.journal->has_lost_records()) << "seed " << seed;
+    }
+  }
 }
 
 TEST(Journal, TakesNoBytesOfAClientForAFrame) {
@@ -302,11 +356,11 @@ TEST(Journal, TakesNoBytesOfAClientForAFrame) {
   logs[0].Append("first");
   t.world.RunAll();
   std::string frame = t.file().substr(kOffsetOfFrames + kBlockBytes, kBlockBytes);
-  logs[0].Append(std::string(kBlockBytes - FrameHead::kBytes - RecordHead::kBytes, '.') + frame);
+  logs[0].Append(std::string(kBlockBytes - 2 * FrameHead::SummaryBytes(1), '.') + frame);
   t.world.RunAll();
   logs[0].OnSyncWanted();
   std::mt19937_64 random(1);
-  // Within a frame it is never looked for, and where that one is torn its file is another.
+  // No client knows the file's id. Even with it, a frame counts only at its own position.
   logs.Reopen(random);
   EXPECT_EQ(logs.disks[0].end(), Offset(2));
 }

@@ -4,21 +4,33 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <deque>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "common/base/planted_bug.h"
-#include "common/codec/crc32c.h"
+#include "common/base/return_if_error.h"
+#include "storage/journal/chain.h"
+#include "storage/journal/legacy_frame.h"
 
 namespace weir::journal {
 namespace {
 
 constexpr uint64_t kReadBytes = 1 << 20;
 
-std::unexpected<Error> Corrupt(std::string message) {
-  return Fail(Error::Kind::kCorrupt, std::move(message));
+host::Task<Result<void>> WriteZeros(log::FilePointer file, uint64_t from, uint64_t to) {
+  for (uint64_t at = from; at < to; at += kReadBytes) {
+    Pieces zeros = {Bytes::FromString(std::string(std::min(kReadBytes, to - at), '\0'))};
+    CO_RETURN_IF_ERROR(co_await log::WriteFile(file, at, std::move(zeros)));
+  }
+  co_return Result<void>();
 }
 
-uint64_t BytesAt(uint64_t position) { return (1 + position) * kBlockBytes; }
+host::Task<Result<void>> WriteSynced(log::FilePointer file, uint64_t at, std::string bytes) {
+  Pieces pieces = {Bytes::FromString(std::move(bytes))};
+  co_return co_await log::WriteFileSynced(file, at, std::move(pieces));
+}
 
 // One file's opening; lives in the frame of OpenFrames.
 class Opening {
@@ -31,37 +43,58 @@ class Opening {
  private:
   host::Task<Result<void>> Make();
   host::Task<Result<void>> FillNew(log::FilePointer file);
-  host::Task<Result<void>> ReadFileHead();
+  host::Task<Result<void>> SyncName();
+  host::Task<Result<std::vector<FileHead>>> ReadFileHeads();
+  // Leaves `frames_` empty if the file has no frame, or nothing knows its id.
   host::Task<Result<void>> FindFrames();
-  host::Task<Result<FoundFrame>> JudgeFrame(FrameHead head, uint64_t position);
-  Result<void> TakeChain();
-  host::Task<Result<void>> FoldFrame(FoundFrame frame);
+  host::Task<Result<void>> FollowChain(FileHead head);
+  void ReportCorruption() const;
+  void Fold();
   host::Task<Result<void>> SecureNewest();
+  host::Task<Result<void>> WriteFileHeads();
+  host::Task<Result<void>> WriteCopy(std::string bytes);
+
+  std::string copy_path() const { return path_ + kHeadCopySuffix; }
+  bool is_short() const { return size_ < BytesAt(opened_.blocks); }
+  bool is_head_intact() const { return head_ && head_->id == opened_.id; }
 
   host::Host host_;
   const std::string path_;
   const JournalOptions options_;
   Opened opened_;
-  std::vector<FoundFrame> found_;
-  std::vector<FoundFrame> chain_;
-  TailFold fold_;
+  uint64_t size_ = 0;
+  // As it was found.
+  std::optional<FileHead> head_;
+  bool is_copy_corrupt_ = false;
+  std::deque<Frame> frames_;
+  size_t corrupt_frames_ = 0;
 };
 
 host::Task<Result<Opened>> Opening::Run() {
   auto file = co_await log::OpenFile(host_.disk, path_, host::OpenMode::kWrite);
-  if (!file && file.error().kind == Error::Kind::kNotFound) {
-    if (auto made = co_await Make(); !made) co_return std::unexpected(made.error());
-    file = co_await log::OpenFile(host_.disk, path_, host::OpenMode::kWrite);
+  if (!file && file.error().kind != Error::Kind::kNotFound) co_return std::unexpected(file.error());
+  const bool exists = file.has_value();
+  if (exists) {
+    opened_.file = std::move(*file);
+    auto found = co_await FindFrames();
+    if (!found) co_return std::unexpected(found.error().While("reading " + path_));
   }
-  if (!file) co_return std::unexpected(file.error());
-  opened_.file = std::move(*file);
-  auto done = co_await ReadFileHead();
-  if (done) done = co_await FindFrames();
-  if (done) done = TakeChain();
-  for (size_t i = 0; done && i < chain_.size(); ++i) done = co_await FoldFrame(chain_[i]);
-  if (done) done = co_await SecureNewest();
-  if (!done) co_return std::unexpected(done.error());
-  opened_.tails = fold_.Take();
+  if (frames_.empty()) {
+    if (exists) {
+      LOG(ERROR) << path_ << " is corrupt beyond use, and is replaced by an empty journal; "
+                 << "batches that only it had must come from other replicas";
+      // The new file may need the space.
+      CO_RETURN_IF_ERROR(co_await log::TruncateFile(std::exchange(opened_.file, nullptr), 0));
+    }
+    CO_RETURN_IF_ERROR(co_await Make());
+    opened_.has_lost_records = exists;
+  } else {
+    ReportCorruption();
+  }
+  Fold();
+  auto secured = co_await SecureNewest();
+  if (secured) secured = co_await WriteFileHeads();
+  if (!secured) co_return std::unexpected(secured.error().While("syncing " + path_));
   co_return std::move(opened_);
 }
 
@@ -72,156 +105,163 @@ host::Task<Result<void>> Opening::Make() {
   if (!file) co_return std::unexpected(file.error());
   auto made = co_await FillNew(*file);
   if (!made) co_return std::unexpected(made.error().While("making " + fresh));
-  made = co_await log::RenamePath(host_.disk, fresh, path_);
-  size_t slash = path_.rfind('/');
-  std::string folder = slash == std::string::npos ? "" : path_.substr(0, slash);
-  if (made) made = co_await log::SyncFolderNames(host_.disk, folder);
-  co_return made;
+  CO_RETURN_IF_ERROR(co_await log::RenamePath(host_.disk, fresh, path_));
+  CO_RETURN_IF_ERROR(co_await SyncName());
+  CO_ASSIGN_OR_RETURN(opened_.file,
+                      co_await log::OpenFile(host_.disk, path_, host::OpenMode::kWrite));
+  co_return Result<void>();
 }
 
 host::Task<Result<void>> Opening::FillNew(log::FilePointer file) {
-  const Uuid id = host_.random.NextUuid();
-  FrameHead first{.sequence = 1, .needed = 1};
-  std::string front = FileHead{id}.Encode() + first.Encode(id);
-  front.resize(2 * kBlockBytes);
-  uint64_t size = std::min(options_.step_bytes, options_.bytes) / kBlockBytes * kBlockBytes;
-  auto made = co_await log::TruncateFile(file, 0);
-  Pieces pieces = {Bytes::FromString(std::move(front))};
-  if (made) made = co_await log::WriteFile(file, 0, std::move(pieces));
-  for (uint64_t at = 2 * kBlockBytes; made && at < size;) {
-    uint64_t bytes = std::min(kReadBytes, size - at);
-    Pieces zeros = {Bytes::FromString(std::string(bytes, '\0'))};
-    made = co_await log::WriteFile(file, at, std::move(zeros));
-    at += bytes;
-  }
-  if (made) made = co_await log::SyncFile(file);
-  co_return made;
+  size_ = std::min(options_.step_bytes, options_.bytes) / kBlockBytes * kBlockBytes;
+  opened_ = {.id = host_.random.NextUuid(),
+             .blocks = size_ / kBlockBytes - 1,
+             .next_sequence = NextGeneration(0)};
+  head_ = FileHead{opened_.id};
+  FrameBuilder::Built first = FrameBuilder(0).Finish(
+      {.sequence = 1, .needed = 1, .ring_blocks = opened_.blocks}, "", opened_.id);
+  frames_.push_back(Frame::Decode(first.head, first.summary, "", opened_.id));
+  first.pieces.insert(first.pieces.begin(), Bytes::FromString(head_->Encode()));
+  CO_RETURN_IF_ERROR(co_await log::TruncateFile(file, 0));
+  CO_RETURN_IF_ERROR(co_await log::WriteFile(file, 0, std::move(first.pieces)));
+  CO_RETURN_IF_ERROR(co_await WriteZeros(file, BytesAt(1), size_));
+  co_return co_await log::SyncFile(file);
 }
 
-host::Task<Result<void>> Opening::ReadFileHead() {
-  auto size = co_await log::SizeOfFile(opened_.file);
-  if (!size) co_return std::unexpected(size.error().While("reading " + path_));
-  auto bytes = co_await log::ReadFile(opened_.file, 0, kBlockBytes);
-  if (!bytes) co_return std::unexpected(bytes.error().While("reading " + path_));
-  auto head = FileHead::Decode(bytes->view());
-  if (!head || *size < 2 * kBlockBytes) {
-    co_return Corrupt(path_ + " does not begin as a journal does: it is damaged, or another file");
+host::Task<Result<void>> Opening::SyncName() {
+  size_t slash = path_.rfind('/');
+  std::string folder = slash == std::string::npos ? "" : path_.substr(0, slash);
+  co_return co_await log::SyncFolderNames(host_.disk, folder);
+}
+
+// The ids to try, each from a place that never holds a client's bytes.
+host::Task<Result<std::vector<FileHead>>> Opening::ReadFileHeads() {
+  CO_ASSIGN_OR_RETURN(const Bytes front, co_await log::ReadFile(opened_.file, 0, BytesAt(1)));
+  head_ = FileHead::Decode(front.view());
+  if (head_ && head_->format > FileHead::kFormat) {
+    co_return Fail(Error::Kind::kCorrupt, "a newer version of Weir wrote it; run that version");
   }
-  opened_.id = head->id;
-  opened_.blocks = *size / kBlockBytes - 1;
-  co_return Result<void>();
+  auto copy = co_await log::ReadWholeFile(host_.disk, copy_path());
+  if (!copy && copy.error().kind != Error::Kind::kNotFound) co_return std::unexpected(copy.error());
+  const auto copied = copy ? FileHead::Decode(copy->view()) : std::nullopt;
+  is_copy_corrupt_ = copy && !copied;
+  std::vector<FileHead> heads;
+  // A copy beside a legacy file may be from before that file was restored.
+  const bool is_legacy = head_ && head_->format == FileHead::kLegacyFormat;
+  if (copied && !is_legacy && !PLANTED_BUG("journal: the head's copy is not read")) {
+    heads.push_back(*copied);
+  }
+  if (head_) heads.push_back(*head_);
+  if (heads.size() == 2 && heads[0].id == heads[1].id) {
+    heads = {std::ranges::max(heads, {}, &FileHead::sequence)};
+  }
+  // The ring's first block always begins with a frame, which is all the copy that format 1 has.
+  const auto id = FileIdOfLegacyFrame(front.view().substr(std::min(kBlockBytes, front.size())));
+  if (id) heads.push_back({.id = *id});
+  co_return heads;
 }
 
 host::Task<Result<void>> Opening::FindFrames() {
-  Bytes window;
-  uint64_t window_at = 0;
-  for (uint64_t position = 0; position < opened_.blocks;) {
-    uint64_t at = BytesAt(position);
-    if (at < window_at || at + FrameHead::kBytes > window_at + window.size()) {
-      auto read = co_await log::ReadFile(opened_.file, at, kReadBytes);
-      if (!read) co_return std::unexpected(read.error().While("reading " + path_));
-      window = std::move(*read);
-      window_at = at;
-      if (window.size() < FrameHead::kBytes) break;
-    }
-    auto head = FrameHead::Decode(window.view().substr(at - window_at), opened_.id);
-    if (!head) {
-      ++position;
-      continue;
-    }
-    FoundFrame frame{*head, position, false};
-    std::string_view rest = window.view().substr(at - window_at + FrameHead::kBytes);
-    if (rest.size() >= head->length) {
-      frame.whole = codec::Crc32c(rest.substr(0, head->length)) == head->checksum;
-    } else {
-      auto judged = co_await JudgeFrame(*head, position);
-      if (!judged) co_return std::unexpected(judged.error());
-      frame = *judged;
-    }
-    found_.push_back(frame);
-    opened_.next_sequence = std::max(opened_.next_sequence, head->sequence + 1);
-    position += frame.whole ? head->blocks() : 1;
+  CO_ASSIGN_OR_RETURN(size_, co_await log::SizeOfFile(opened_.file));
+  CO_ASSIGN_OR_RETURN(const std::vector<FileHead> heads, co_await ReadFileHeads());
+  for (size_t i = 0; i < heads.size() && frames_.empty(); ++i) {
+    CO_RETURN_IF_ERROR(co_await FollowChain(heads[i]));
   }
   co_return Result<void>();
 }
 
-// One that goes beyond what was read at once.
-host::Task<Result<FoundFrame>> Opening::JudgeFrame(FrameHead head, uint64_t position) {
-  FoundFrame frame{head, position, false};
-  if (position + head.blocks() > opened_.blocks) co_return frame;
-  auto bytes =
-      co_await log::ReadFile(opened_.file, BytesAt(position) + FrameHead::kBytes, head.length);
-  if (!bytes) co_return std::unexpected(bytes.error().While("reading " + path_));
-  frame.whole = bytes->size() == head.length && codec::Crc32c(bytes->view()) == head.checksum;
-  co_return frame;
-}
-
-Result<void> Opening::TakeChain() {
-  auto chain = FindChain(found_);
-  if (!chain) return std::unexpected(chain.error().While("reading " + path_));
-  chain_ = std::move(*chain);
-  found_.clear();
-  // Once round at the most, each behind the one before, and never so that nothing has room.
-  int laps = 0;
-  Ring ring(opened_.blocks);
-  for (size_t i = 1; i < chain_.size(); ++i) {
-    const FoundFrame& before = chain_[i - 1];
-    bool is_behind = chain_[i].position >= before.position + before.head.blocks();
-    if (!is_behind) ++laps;
-    bool is_lawful = laps == 0 || (laps == 1 && chain_[i].position + chain_[i].head.blocks() <=
-                                                    chain_.front().position);
-    if (!is_lawful) {
-      return Corrupt(path_ + " is damaged: frame " + std::to_string(chain_[i].head.sequence) +
-                     " lies where another does that is needed");
+host::Task<Result<void>> Opening::FollowChain(FileHead head) {
+  Chain chain(head);
+  for (uint64_t first = 0; BytesAt(first) < size_; first += kReadBytes / kBlockBytes) {
+    CO_ASSIGN_OR_RETURN(const Bytes window,
+                        co_await log::ReadFile(opened_.file, BytesAt(first), kReadBytes));
+    for (uint64_t at = 0; at < window.size(); at += kBlockBytes) {
+      chain.Scan(first + at / kBlockBytes, window.view().substr(at, kBlockBytes));
     }
   }
-  for (const FoundFrame& frame : chain_) {
-    ring.Add({frame.head.sequence, frame.position, frame.head.blocks(), Ticket(), false});
+  while (const std::optional<FrameHead> next = chain.Next()) {
+    CO_ASSIGN_OR_RETURN(const Bytes bytes,
+                        co_await log::ReadFile(opened_.file, BytesAt(next->position), next->bytes));
+    chain.Add(*next, bytes.view());
   }
-  if (!ring.Place(1, true)) return Corrupt(path_ + " is damaged: it is full to the last block");
-  return {};
-}
-
-host::Task<Result<void>> Opening::FoldFrame(FoundFrame frame) {
-  uint64_t at = BytesAt(frame.position) + FrameHead::kBytes;
-  auto bytes = co_await log::ReadFile(opened_.file, at, frame.head.length);
-  if (!bytes) co_return std::unexpected(bytes.error().While("reading " + path_));
-  std::string wrong = "it was another a moment ago";
-  if (codec::Crc32c(bytes->view()) == frame.head.checksum) {
-    wrong = "";
-    RecordReader reader(bytes->view());
-    while (auto record = reader.Next()) {
-      ++opened_.newest;
-      wrong = fold_.Apply(record->head, at + record->position, opened_.newest);
-      if (!wrong.empty()) break;
-    }
-    if (reader.failed()) wrong = "it holds what is no record";
-  }
-  if (!wrong.empty()) {
-    co_return Corrupt(path_ + " is damaged in frame " + std::to_string(frame.head.sequence) +
-                      " at block " + std::to_string(frame.position) + ": " + wrong);
-  }
-  opened_.frames.push_back({frame.head.sequence, frame.position, frame.head.blocks(),
-                            opened_.newest, frame.head.length == 0});
+  opened_.id = head.id;
+  opened_.blocks = std::max(std::max(size_, kBytesMin) / kBlockBytes - 1, chain.ring_blocks());
+  opened_.next_sequence = chain.next_sequence();
+  frames_ = chain.Take(opened_.blocks);
+  corrupt_frames_ = chain.corrupt_frames();
+  // The newest frames may have been in the part that a short file lacks.
+  opened_.has_lost_records = chain.has_lost_records() ||
+                             (is_short() && !PLANTED_BUG("journal: a short file goes unnoticed"));
   co_return Result<void>();
+}
+
+void Opening::ReportCorruption() const {
+  std::string found;
+  if (!is_head_intact()) found += "its header is bad; ";
+  if (is_copy_corrupt_) found += "the copy of its header is bad; ";
+  if (is_short()) found += "the file is too short; ";
+  if (corrupt_frames_ > 0) found += "bad frames: " + std::to_string(corrupt_frames_) + "; ";
+  if (found.empty() && !opened_.has_lost_records) return;
+  LOG(WARNING) << path_ << " is corrupt: " << found
+               << (opened_.has_lost_records ? "some records may be missing"
+                                            : "all its records are still known")
+               << ", and recovery continues with what is intact";
+}
+
+void Opening::Fold() {
+  TailFold fold;
+  for (const Frame& frame : frames_) {
+    const Ticket before = opened_.newest;
+    for (size_t i = 0; frame.records && i < frame.records->size(); ++i) {
+      const Frame::Record& record = (*frame.records)[i];
+      fold.Apply(record.head, record.position, ++opened_.newest);
+    }
+    // After a loss, even a frame without records has to be replaced: it refers to what is lost.
+    const bool is_empty = opened_.newest == before && !opened_.has_lost_records;
+    opened_.frames.push_back(
+        {frame.head.sequence, frame.head.position, frame.head.blocks(), opened_.newest, is_empty});
+  }
+  opened_.tails = fold.Take();
+  opened_.summary = frames_.back().summary;
 }
 
 // What was found may be in the page cache alone, where a sync that failed once leaves it for good:
-// what nobody is known to have synced is written again.
+// so the newest frame is written again. It also gets its summary back, because the torn frame that
+// had the only copy is about to be overwritten.
 host::Task<Result<void>> Opening::SecureNewest() {
+  CO_RETURN_IF_ERROR(co_await WriteZeros(opened_.file, size_, BytesAt(opened_.blocks)));
   if (PLANTED_BUG("journal: what is found counts as synced")) co_return Result<void>();
-  Result<void> done;
-  for (const FoundFrame& frame : chain_) {
-    if (!done || frame.head.sequence <= chain_.back().head.synced) continue;
-    auto bytes = co_await log::ReadFile(opened_.file, BytesAt(frame.position),
-                                        frame.head.blocks() * kBlockBytes);
-    if (!bytes) co_return std::unexpected(bytes.error().While("reading " + path_));
-    Pieces pieces = {std::move(*bytes)};
-    done = co_await log::WriteFileSynced(opened_.file, BytesAt(frame.position), std::move(pieces));
+  const Frame& newest = frames_.back();
+  const uint64_t at = BytesAt(newest.head.position);
+  CO_ASSIGN_OR_RETURN(const Bytes found,
+                      co_await log::ReadFile(opened_.file, at, newest.head.blocks() * kBlockBytes));
+  std::string bytes = found.ToString();
+  bytes.replace(0, newest.summary.size(), newest.summary);
+  CO_RETURN_IF_ERROR(co_await WriteSynced(opened_.file, at, std::move(bytes)));
+  co_return co_await log::SyncFile(opened_.file);
+}
+
+// One at a time and a bad one first, so that a crash always leaves an intact one. This also turns
+// a legacy file into one that older versions refuse, before it gets a frame that they would miss.
+host::Task<Result<void>> Opening::WriteFileHeads() {
+  const std::string bytes =
+      FileHead{opened_.id, opened_.next_sequence, frames_.back().head.sequence}.Encode();
+  const bool is_copy_first = is_head_intact();
+  if (!is_copy_first) CO_RETURN_IF_ERROR(co_await WriteSynced(opened_.file, 0, bytes));
+  if (auto copied = co_await WriteCopy(bytes); !copied) {
+    if (copied.error().kind != Error::Kind::kFull) co_return copied;
+    LOG(WARNING) << path_ << " has no copy of its header until the next start: " << copied.error();
   }
-  if (done) done = co_await log::SyncFile(opened_.file);
-  if (!done) co_return std::unexpected(done.error().While("syncing " + path_));
+  if (is_copy_first) CO_RETURN_IF_ERROR(co_await WriteSynced(opened_.file, 0, bytes));
   co_return Result<void>();
+}
+
+host::Task<Result<void>> Opening::WriteCopy(std::string bytes) {
+  CO_ASSIGN_OR_RETURN(
+      const log::FilePointer file,
+      co_await log::OpenFile(host_.disk, copy_path(), host::OpenMode::kCreateInPlace));
+  CO_RETURN_IF_ERROR(co_await WriteSynced(file, 0, std::move(bytes)));
+  co_return co_await SyncName();
 }
 
 }  // namespace

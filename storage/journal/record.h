@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the journal is told of one partition's log, and how that lies in a frame: a head of fixed
-// size, then, for an append, whole batches as they lie in a segment. Pure.
+// What the journal is told of one partition's log: a head of fixed size and, for an append, the
+// batch as it lies in a segment. Pure.
 #pragma once
 
 #include <cstdint>
@@ -23,40 +23,20 @@ struct RecordHead {
 
   PartitionId partition;
   RecordKind kind = RecordKind::kForget;
-  // From here on of an append alone.
+  // From here on not of a kForget.
   Offset offset;
   Offset end;
-  // Of an append's last batch.
   LeaderEpoch epoch;
-  // Of the batches that follow.
+  // Of the batch.
   uint32_t length = 0;
 
   // How many bytes of batches the journal stores for this record.
   uint32_t body_bytes() const { return kind == RecordKind::kAppend ? length : 0; }
 
-  std::string Encode() const;
+  // Appends to `bytes`.
+  void Encode(std::string* bytes) const;
+  static std::optional<RecordHead> Decode(std::string_view bytes);
   bool operator==(const RecordHead&) const = default;
-};
-
-// Walks the records of one frame.
-class RecordReader {
- public:
-  struct Record {
-    RecordHead head;
-    // Where the batches begin.
-    size_t position = 0;
-  };
-
-  explicit RecordReader(std::string_view frame) : frame_(frame) {}
-
-  // Nothing at the end, or at what is no record.
-  std::optional<Record> Next();
-  bool failed() const { return failed_; }
-
- private:
-  std::string_view frame_;
-  size_t position_ = 0;
-  bool failed_ = false;
 };
 
 }  // namespace weir::journal

@@ -26,10 +26,10 @@ std::optional<uint64_t> Ring::PlaceBehind(uint64_t head, uint64_t blocks) const 
   return blocks <= front ? std::optional<uint64_t>(0) : std::nullopt;
 }
 
-std::optional<uint64_t> Ring::Place(uint64_t blocks, bool last_resort) const {
+std::optional<uint64_t> Ring::Place(uint64_t blocks, uint64_t spare) const {
   auto at = PlaceBehind(head(), blocks);
-  if (!at || last_resort) return at;
-  return PlaceBehind(*at + blocks, 1) ? at : std::nullopt;
+  if (!at || spare == 0) return at;
+  return PlaceBehind(*at + blocks, spare) ? at : std::nullopt;
 }
 
 void Ring::Add(Frame frame) {

@@ -3,8 +3,7 @@
 // front again, never over one that a start would still need. Pure positions.
 //
 // A frame may be written over only when a frame on stable storage says that it is not needed: what
-// a crash would find otherwise lacks something. So one block is always left for a frame that says
-// it.
+// a crash would find otherwise lacks something. So space is always left for a frame that says it.
 #pragma once
 
 #include <cstdint>
@@ -38,9 +37,9 @@ class Ring {
   uint64_t blocks() const { return blocks_; }
   void Grow(uint64_t blocks);
 
-  // Where a frame of so many blocks may begin; nothing where there is no room. `last_resort`: it
-  // holds no record, and may take the block that is always left.
-  std::optional<uint64_t> Place(uint64_t blocks, bool last_resort = false) const;
+  // Where a frame of so many blocks may begin, so that `spare` contiguous blocks are left for the
+  // frames after it; nothing where there is no room.
+  std::optional<uint64_t> Place(uint64_t blocks, uint64_t spare) const;
   // The newest frame, at a place that Place gave.
   void Add(Frame frame);
 

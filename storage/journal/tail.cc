@@ -3,25 +3,25 @@
 
 #include <utility>
 
+#include "common/base/planted_bug.h"
+
 namespace weir::journal {
 
-std::string TailFold::Apply(const RecordHead& head, uint64_t position, Ticket ticket) {
+void TailFold::Apply(const RecordHead& head, std::optional<uint64_t> position, Ticket ticket) {
   if (head.kind == RecordKind::kForget) {
     found_.erase(head.partition);
-    return "";
+    return;
   }
   auto [at, added] = found_.try_emplace(head.partition);
   Found& found = at->second;
-  if (added) found.first = ticket;
-  if (!found.tail.empty() && head.offset < found.tail.back().end) {
-    return "batches are appended at offset " + std::to_string(head.offset.value()) +
-           " to a log that ends at " + std::to_string(found.tail.back().end.value());
+  // An offset is used again only after a Forget, so an overlap proves that one was lost.
+  if (added || (head.offset < found.tail.back().end &&
+                !PLANTED_BUG("journal: records outlive a lost Forget"))) {
+    found = {.tail = {}, .first = ticket};
   }
-  const bool has_copy = head.kind == RecordKind::kAppend;
   found.tail.push_back(
-      {has_copy ? position : 0, head.length, head.offset, head.end, head.epoch, has_copy});
+      {position.value_or(0), head.length, head.offset, head.end, head.epoch, position.has_value()});
   found.last = ticket;
-  return "";
 }
 
 std::map<PartitionId, TailFold::Found> TailFold::Take() { return std::exchange(found_, {}); }

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 #include <map>
-#include <string>
+#include <optional>
 #include <vector>
 
 #include "common/base/ids.h"
@@ -21,7 +21,8 @@ struct Extent {
   Offset base;
   Offset end;
   LeaderEpoch epoch;
-  // Whether the journal has the batch at `position`, or only this identifier.
+  // Whether the journal has the batch at `position`, or only this identifier: the batch
+  // bypassed the journal, or its copy is corrupt.
   bool has_copy = true;
   bool operator==(const Extent&) const = default;
 };
@@ -38,9 +39,8 @@ class TailFold {
     Ticket last;
   };
 
-  // The next record, whose batches lie at `position` of the file. Says what is wrong; empty where
-  // nothing is.
-  std::string Apply(const RecordHead& head, uint64_t position, Ticket ticket);
+  // The next record, whose batch lies at `position` of the file if the journal has it.
+  void Apply(const RecordHead& head, std::optional<uint64_t> position, Ticket ticket);
 
   // Those that have anything.
   std::map<PartitionId, Found> Take();

@@ -4,16 +4,18 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <chrono>
 
 #include "common/base/planted_bug.h"
-#include "common/codec/crc32c.h"
 #include "common/host/sleep.h"
 
 namespace weir::journal {
 namespace {
 
-// A frame up to this size is written as one piece: to copy it costs less than to name its pieces.
-constexpr size_t kJoinedBytesMax = 128 << 10;
+constexpr Duration kIdleTime = std::chrono::seconds(1);
+
+// A ring that is full must still take a frame without records, to say what is needed no more.
+constexpr uint64_t kFreeingBlocks = 1;
 
 // A frame that is written while the file grows waits for what the file grew by last: so it grows by
 // little at a time.
@@ -31,7 +33,8 @@ Writer::Writer(host::Host host, std::string path, JournalOptions options, Opened
       ring_(opened.blocks),
       newest_(opened.newest),
       committed_(opened.newest),
-      next_sequence_(opened.next_sequence) {
+      next_sequence_(opened.next_sequence),
+      summary_(std::move(opened.summary)) {
   CHECK(!opened.frames.empty());
   needed_ = opened.frames.front().sequence;
   for (const Ring::Frame& frame : opened.frames) ring_.Add(frame);
@@ -41,6 +44,29 @@ Writer::Writer(host::Host host, std::string path, JournalOptions options, Opened
     seats_[partition] = {.tail = std::move(found.tail), .newest = found.last};
     vacant_.emplace(found.last, partition);
   }
+}
+
+void Writer::ScheduleClosingFrame() {
+  needs_closing_frame_ = true;
+  is_idle_ = false;
+  idle_at_ = host_.clock.Now() + kIdleTime;
+  SetIdleTimer();
+}
+
+// A busy journal only moves `idle_at_`, which is cheaper than a new timer for each frame.
+void Writer::SetIdleTimer() {
+  if (std::exchange(is_timer_set_, true)) return;
+  host_.strand.RunAt(idle_at_, [weak = weak_from_this()] {
+    if (auto self = weak.lock(); self && !self->abandoned_) self->OnIdleTimer();
+  });
+}
+
+void Writer::OnIdleTimer() {
+  is_timer_set_ = false;
+  if (host_.clock.Now() < idle_at_) return SetIdleTimer();
+  is_idle_ = true;
+  due_ = newest_;
+  Retry();
 }
 
 void Writer::Attach(const PartitionId& partition, StreamEvents* events) {
@@ -80,7 +106,7 @@ void Writer::Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
 Progress Writer::progress() const {
   // A quarter of the ring is free at one place or another once nothing else is needed.
   const uint64_t frame_bytes = ring_.blocks() / 4 * kBlockBytes;
-  constexpr uint64_t kHeadBytes = FrameHead::kBytes + RecordHead::kBytes;
+  constexpr uint64_t kHeadBytes = FrameHead::SummaryBytes(1) + FrameHead::SummaryBytes(0);
   return {newest_, freed_, frame_bytes - std::min(frame_bytes, kHeadBytes),
           options_.backlog_bytes_max};
 }
@@ -100,11 +126,13 @@ Ticket Writer::Tell(RecordHead head, Pieces batches) {
     if (std::exchange(seat.is_asked, false)) --asked_;
     is_short_ = false;
   }
-  if (head.kind != RecordKind::kIdentifier) due_ = ticket;
-  Told told{head.partition, ticket, RecordHead::kBytes + head.body_bytes(), {}};
-  told.pieces.push_back(Bytes::FromString(head.Encode()));
-  for (Bytes& piece : batches) told.pieces.push_back(std::move(piece));
-  if (!failed_ && !abandoned_) told_.push_back(std::move(told));
+  if (head.kind != RecordKind::kIdentifier) {
+    due_ = ticket;
+  } else if (!is_timer_set_) {
+    idle_at_ = host_.clock.Now() + kIdleTime;
+    SetIdleTimer();
+  }
+  if (!failed_ && !abandoned_) told_.push_back({head, ticket, std::move(batches)});
   Start();
   return ticket;
 }
@@ -158,9 +186,8 @@ void Writer::Abandon() {
 }
 
 void Writer::Start() {
-  if (!committing_ && !is_short_ && !failed_ && !abandoned_ && HasDueRecords()) {
-    host::Spawn(CommitLoop(shared_from_this()));
-  }
+  if (committing_ || is_short_ || failed_ || abandoned_) return;
+  if (HasDueRecords() || IsClosingFrameDue()) host::Spawn(CommitLoop(shared_from_this()));
 }
 
 void Writer::Retry() {
@@ -175,8 +202,8 @@ host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
   while (!self->failed_ && !self->abandoned_) {
     auto frame = self->NextFrame();
     if (!frame) break;
-    uint64_t at = (1 + frame->position) * kBlockBytes;
-    Pieces pieces = std::exchange(frame->pieces, {});
+    uint64_t at = BytesAt(frame->built.head.position);
+    Pieces pieces = std::exchange(frame->built.pieces, {});
     self->written_bytes_ += SizeOf(pieces);
     const Instant began = self->host_.clock.Now();
     Result<void> wrote;
@@ -205,9 +232,12 @@ std::optional<Writer::Written> Writer::NextFrame() {
     AskForSyncs();
     GrowWhereNeeded();
   }
-  // A frame without records says what is needed no more, and so makes room.
-  if ((is_short_ || closed_) && WouldFree()) {
-    if (auto at = ring_.Place(1, true)) return Fill({0, *at});
+  // A frame without records says what is needed no more, and so makes room. It also repeats the
+  // frame before it, which is all that a closing frame is for.
+  const bool is_freeing = (is_short_ || closed_) && WouldFree();
+  if (is_freeing || IsClosingFrameDue()) {
+    const uint64_t blocks = BlocksOf(FrameHead::SummaryBytes(0) + summary_.size());
+    if (auto at = ring_.Place(blocks, is_freeing ? 0 : kFreeingBlocks)) return Fill({0, *at});
   }
   return std::nullopt;
 }
@@ -220,55 +250,59 @@ bool Writer::WouldFree() const {
 }
 
 std::optional<Writer::Room> Writer::FindRoom() const {
-  uint64_t bytes_max = std::min<uint64_t>(options_.frame_bytes_max,
-                                          ring_.blocks() / 4 * kBlockBytes - FrameHead::kBytes);
+  const uint64_t bytes_max =
+      std::min<uint64_t>(options_.frame_bytes_max, ring_.blocks() / 4 * kBlockBytes);
   size_t records = 0;
-  uint64_t bytes = 0;
-  while (records < told_.size() && (records == 0 || bytes + told_[records].bytes <= bytes_max)) {
-    bytes += told_[records++].bytes;
+  uint64_t batch_bytes = 0;
+  for (const Told& told : told_) {
+    // The summary counts twice, because the next frame repeats it.
+    const uint64_t bytes = batch_bytes + told.head.body_bytes();
+    if (records > 0 && 2 * FrameHead::SummaryBytes(records + 1) + bytes > bytes_max) break;
+    batch_bytes = bytes;
+    ++records;
   }
   while (records > 0) {
-    auto at = ring_.Place(BlocksOf(FrameHead::kBytes + bytes));
+    const uint64_t summary_bytes = FrameHead::SummaryBytes(records);
+    const uint64_t closing_blocks = BlocksOf(FrameHead::SummaryBytes(0) + summary_bytes);
+    auto at = ring_.Place(BlocksOf(summary_bytes + summary_.size() + batch_bytes),
+                          closing_blocks + kFreeingBlocks);
     if (at) return Room{records, *at};
-    for (size_t kept = records / 2; records > kept;) bytes -= told_[--records].bytes;
+    for (size_t kept = records / 2; records > kept;) {
+      batch_bytes -= told_[--records].head.body_bytes();
+    }
   }
   return std::nullopt;
 }
 
 Writer::Written Writer::Fill(Room room) {
-  Written frame;
-  frame.position = room.position;
-  frame.last = ring_.frames().back().last;
-  frame.head.sequence = next_sequence_++;
-  frame.head.previous = frame.head.synced = ring_.frames().back().sequence;
-  frame.head.needed = ring_.NeededFrom(unsynced_.oldest(), frame.head.sequence);
-  frame.pieces.emplace_back();
-  uint64_t length = 0;
+  Written frame{.last = ring_.frames().back().last};
+  FrameHead head{.sequence = next_sequence_++,
+                 .previous = ring_.frames().back().sequence,
+                 .position = room.position,
+                 .ring_blocks = ring_.blocks()};
+  head.needed = ring_.NeededFrom(unsynced_.oldest(), head.sequence);
+  FrameBuilder builder(room.records);
   for (size_t i = 0; i < room.records; ++i) {
     Told& told = told_.front();
-    for (Bytes& piece : told.pieces) {
-      frame.head.checksum = codec::Crc32c(piece.view(), frame.head.checksum);
-      frame.pieces.push_back(std::move(piece));
-    }
-    length += told.bytes;
-    frame.last = frame.partitions[told.partition] = told.ticket;
+    builder.Add(told.head, std::move(told.batch));
+    frame.last = frame.partitions[told.head.partition] = told.ticket;
+    frame.is_awaited |= told.head.kind != RecordKind::kIdentifier;
     told_.pop_front();
   }
-  frame.head.length = static_cast<uint32_t>(length);
-  frame.pieces.front() = Bytes::FromString(frame.head.Encode(id_));
-  static const Bytes kZeros = Bytes::FromString(std::string(kBlockBytes, '\0'));
-  uint64_t rest = frame.head.blocks() * kBlockBytes - FrameHead::kBytes - length;
-  if (rest > 0) frame.pieces.push_back(kZeros.Slice(0, rest));
-  if (FrameHead::kBytes + length <= kJoinedBytesMax) frame.pieces = {Join(frame.pieces)};
+  if (PLANTED_BUG("journal: a frame does not repeat the one before")) summary_.clear();
+  frame.built = std::move(builder).Finish(head, summary_, id_);
   return frame;
 }
 
 void Writer::Committed(Written frame) {
   ++frames_;
-  ring_.Add({frame.head.sequence, frame.position, frame.head.blocks(), frame.last,
-             frame.partitions.empty()});
-  CHECK_GE(frame.head.needed, needed_);
-  needed_ = frame.head.needed;
+  const FrameHead& head = frame.built.head;
+  ring_.Add({head.sequence, head.position, head.blocks(), frame.last, frame.partitions.empty()});
+  summary_ = std::move(frame.built.summary);
+  needs_closing_frame_ = false;
+  if (frame.is_awaited) ScheduleClosingFrame();
+  CHECK_GE(head.needed, needed_);
+  needed_ = head.needed;
   freed_ = std::max(freed_, ring_.Free(needed_));
   ForgetVacant();
   CHECK_LE(committed_, frame.last);

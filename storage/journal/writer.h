@@ -29,7 +29,9 @@ struct Opened {
   // Of the file, without its first.
   uint64_t blocks = 0;
   std::vector<Ring::Frame> frames;
-  // Greater than that of any frame in the file, whole or not.
+  // Of the newest frame, for the next one to repeat; empty if it has none.
+  std::string summary;
+  // Greater than that of any frame that the file ever had.
   uint64_t next_sequence = 1;
   Ticket newest;
   std::map<PartitionId, TailFold::Found> tails;
@@ -39,6 +41,9 @@ struct Opened {
 class Writer : public std::enable_shared_from_this<Writer> {
  public:
   Writer(host::Host host, std::string path, JournalOptions options, Opened opened);
+
+  // Has the newest frame repeated once the journal is idle.
+  void ScheduleClosingFrame();
 
   // As in Stream and Journal.
   void Attach(const PartitionId& partition, StreamEvents* events);
@@ -73,20 +78,18 @@ class Writer : public std::enable_shared_from_this<Writer> {
   };
   // A record that no frame has taken yet.
   struct Told {
-    PartitionId partition;
+    RecordHead head;
     Ticket ticket;
-    size_t bytes = 0;
-    // With its head.
-    Pieces pieces;
+    Pieces batch;
   };
   // A frame that is being written.
   struct Written {
-    FrameHead head;
-    uint64_t position = 0;
+    FrameBuilder::Built built;
     Ticket last;
     // The newest record of each partition in it.
     std::map<PartitionId, Ticket> partitions;
-    Pieces pieces;
+    // Somebody waits for one of its records.
+    bool is_awaited = false;
   };
   // Waits until all that was told up to a ticket is committed.
   struct Waiting {
@@ -95,6 +98,9 @@ class Writer : public std::enable_shared_from_this<Writer> {
   };
 
   bool HasDueRecords() const { return !told_.empty() && told_.front().ticket <= due_; }
+  bool IsClosingFrameDue() const { return needs_closing_frame_ && (is_idle_ || closed_); }
+  void SetIdleTimer();
+  void OnIdleTimer();
   void Start();
   // There may be room now.
   void Retry();
@@ -150,6 +156,14 @@ class Writer : public std::enable_shared_from_this<Writer> {
   uint64_t next_sequence_;
   // What the newest frame on stable storage says is needed.
   uint64_t needed_ = 0;
+  // Of that frame.
+  std::string summary_;
+  // It has records that were acknowledged, and no frame repeats them yet.
+  bool needs_closing_frame_ = false;
+  // When the journal counts as idle, unless a frame with such records comes first.
+  Instant idle_at_;
+  bool is_timer_set_ = false;
+  bool is_idle_ = false;
   uint64_t frames_ = 0;
   telemetry::Histogram writes_;
   uint64_t written_bytes_ = 0;

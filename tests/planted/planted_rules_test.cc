@@ -5,6 +5,7 @@
 
 #include "controller/raft/raft_storm_fixture.h"
 #include "storage/coordinator/streams/churn_fixture.h"
+#include "storage/journal/corruption_model.h"
 #include "storage/log/admission_model.h"
 #include "storage/log/producers_model.h"
 #include "tests/planted/planted_fixture.h"
@@ -26,6 +27,14 @@ constexpr Planted kPlanted[] = {
     {"log: no key is needed", log::FaultOfAdmission, 100},
     {"log: a stamped batch keeps its checksum", log::FaultOfAdmission, 50},
     {"log: a header's timestamp is believed", log::FaultOfAdmission, 100},
+    {"journal: a frame does not repeat the one before", journal::FaultOfCorruption, 3},
+    {"journal: a batch is not compared with its checksum", journal::FaultOfCorruption, 3},
+    {"journal: a corrupt frame is taken for a torn one", journal::FaultOfCorruption, 3},
+    {"journal: a torn frame counts", journal::FaultOfCorruption, 3},
+    {"journal: a missing frame goes unnoticed", journal::FaultOfCorruption, 3},
+    {"journal: a short file goes unnoticed", journal::FaultOfCorruption, 3},
+    {"journal: records outlive a lost Forget", journal::FaultOfCorruption, 3},
+    {"journal: the head's copy is not read", journal::FaultOfCorruption, 3},
     {"raft: votes are asked for in a term that may be forgotten", raft::FaultInStorm, 5},
     {"streams: a task becomes active before it is released", coordinator::streams::FaultInChurn, 5},
 };

@@ -116,6 +116,19 @@ TEST_F(RemoteJournalTest, HasTheJournalsSizeLimit) {
   EXPECT_EQ(remote_log_->durable, Offset(2));
 }
 
+TEST_F(RemoteJournalTest, PassesOnIdentifiersAndLosses) {
+  ASSERT_FALSE(remote_log_->Append(std::string(30'000, 'x')));
+  AppendToBoth("a");
+  EXPECT_EQ(remote_log_->durable, Offset(2));
+  EXPECT_FALSE(remote_->has_lost_records());
+  fixture_.file().pop_back();
+  CrashAndConnect();
+  const Tail tail = remote_->TailOf(remote_id_);
+  ASSERT_EQ(tail.size(), 2U);
+  EXPECT_EQ(tail[0], (Extent{0, 30'000, Offset(0), Offset(1), LeaderEpoch(1), false}));
+  EXPECT_TRUE(remote_->has_lost_records());
+}
+
 TEST_F(RemoteJournalTest, KnowsAPartitionUntilForgettingItIsCommitted) {
   AppendToBoth("a");
   remote_log_->Leave();
