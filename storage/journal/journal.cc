@@ -19,10 +19,6 @@ class FileStream final : public Stream {
   FileStream(const FileStream&) = delete;
   FileStream& operator=(const FileStream&) = delete;
 
-  const Tail& tail() const override { return writer_->TailOf(partition_); }
-  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override {
-    writer_->Read(extent, std::move(done));
-  }
   std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
                                Pieces batches) override {
     CHECK_LT(base, end);

@@ -84,11 +84,6 @@ class Stream {
  public:
   virtual ~Stream() = default;
 
-  // What the segments may lack, until Synced says that they do not.
-  virtual const Tail& tail() const = 0;
-  // The bytes of one of its extents.
-  virtual void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) = 0;
-
   // One batch, of `epoch`. The log ended at `base` before it, and at `end` after it.
   // Nothing where it is too much for the journal: then the segments have to be synced.
   virtual std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
@@ -119,7 +114,8 @@ class Journal {
   virtual std::unique_ptr<Stream> Attach(const PartitionId& partition, StreamEvents* events) = 0;
   // Whether it holds anything of the partition, needed or not.
   virtual bool Knows(const PartitionId& partition) const = 0;
-  // As Stream::tail, without attaching; empty for a partition that it does not know.
+  // What the segments may lack, until Synced says that they do not; empty for a partition that it
+  // does not know.
   virtual Tail TailOf(const PartitionId& partition) const = 0;
   // Reads an extent from TailOf that has a copy. The bytes may be corrupt or short.
   virtual void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) = 0;

@@ -78,12 +78,6 @@ class RemoteJournal::RemoteStream final : public Stream {
   RemoteStream(const RemoteStream&) = delete;
   RemoteStream& operator=(const RemoteStream&) = delete;
 
-  const Tail& tail() const override { return entry().tail; }
-
-  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override {
-    state_->Read(extent, std::move(done));
-  }
-
   std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
                                Pieces batches) override {
     // The limit only grows, so the journal accepts whatever an outdated one allows.
