@@ -2,6 +2,7 @@
 """Three controllers and three storage nodes, each of which runs one of two releases."""
 
 import json
+import shutil
 import urllib.error
 import urllib.request
 from pathlib import Path
@@ -26,10 +27,12 @@ class MixedProcesses(Processes):
             link.symlink_to(release / path)
             link.replace(link.with_name(name))
 
-    def restart_gracefully(self, name: str) -> None:
+    def restart_gracefully(self, name: str, *, is_emptied: bool) -> None:
         """Does what `systemctl restart` does, and waits as the manual says."""
         self.expect_running()
         self.stop_process(name)
+        for directory in self.data_directories(name).split(",") if is_emptied else []:
+            shutil.rmtree(self.stage.folder / directory)
         self.start_process(name)
         self.await_health()
 

@@ -13,7 +13,7 @@ from tests.blackbox.combined.processes import NODES
 from tests.blackbox.upgrade import admin
 from tests.blackbox.upgrade.group_load import GroupLoad
 from tests.blackbox.upgrade.processes import MixedProcesses
-from tests.stage.stage import eventually
+from tests.stage.stage import PATIENCE_S, eventually
 
 
 def say(step: str) -> None:
@@ -54,7 +54,7 @@ class RollingUpgrade:
         self._lead_in_turn(first, second)
         self._restart(second, "new")
         self._lead_in_turn(third, first)
-        # The previous release then leads with what the new one has written to this node's disk.
+        # The previous release then leads with what it has copied from the new one.
         self._restart(first, "previous")
         self._lead_in_turn(first, second)
         self._restart(third, "new")
@@ -66,7 +66,7 @@ class RollingUpgrade:
         self._check_features()
 
     def _expect_no_way_back(self) -> None:
-        """The previous release is refused with the step to take, and harms nothing by trying."""
+        """The previous release is refused, and harms nothing by trying."""
         for name in (CONTROLLERS[0], NODES[0]):
             say(f"expect that {name} is refused with the previous release")
             self._processes.stop_process(name)
@@ -74,7 +74,10 @@ class RollingUpgrade:
             self._processes.start_process(name)
             refused = self._processes.running.pop(name)
             self._processes.install(self._releases["new"])
-            eventually(partial(self._expect_step_logged, name))
+            if name in NODES:
+                assert refused.wait(PATIENCE_S) != 0, f"{name} accepts the new data directories"
+            else:
+                eventually(partial(self._expect_step_logged, name))
             refused.kill()
             refused.wait()
             self._processes.start_process(name)
@@ -82,15 +85,14 @@ class RollingUpgrade:
         self._check_features()
 
     def _expect_step_logged(self, name: str) -> None:
-        """A controller says it of itself, and the active one says it of a node."""
-        logs = "".join(self._processes.log(each) for each in CONTROLLERS)
-        kind = name.partition("-")[0]
-        assert re.search(f"this {kind} does not support: .*start a newer version", logs), name
+        log = self._processes.log(name)
+        assert re.search("this controller does not support: .*start a newer version", log), name
 
     def _restart(self, name: str, release: str) -> None:
         say(f"restart {name} with the {release} release")
         self._processes.install(self._releases[release])
-        self._processes.restart_gracefully(name)
+        goes_back = release == "previous" and name in NODES
+        self._processes.restart_gracefully(name, is_emptied=goes_back)
         assert self._processes.runs(name, self._releases[release]), f"{name} runs another release"
         self._processes.install(self._releases["new"])
 
