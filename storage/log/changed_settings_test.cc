@@ -69,23 +69,8 @@ class Replica : public LogFixture {
   void CorruptFirstSegment(size_t from, size_t to) {
     std::string& file = *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
     file.replace(from, to - from, to - from, 'x');
-    ASSERT_TRUE(Wait<Result<Scrubbed>>(
-        [&](auto done) { log->Scrub(Offset(0), 1 << 20, std::move(done)); }));
+    Scrub();
     ASSERT_FALSE(log->damages().empty());
-  }
-  void RepairFrom(Replica& other, size_t piece_bytes) {
-    for (int piece = 0; piece < kBatches; ++piece) {
-      const auto damage =
-          Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); });
-      ASSERT_TRUE(damage) << damage.error();
-      if (!*damage) return;
-      const auto read = other.Read((*damage)->from.value(), (*damage)->to.value(), piece_bytes);
-      ASSERT_TRUE(read) << read.error();
-      const auto repaired =
-          Wait<Result<void>>([&](auto done) { log->Mend(*read, std::move(done)); });
-      ASSERT_TRUE(repaired) << repaired.error();
-    }
-    FAIL() << "the repair does not end";
   }
 };
 
@@ -174,7 +159,8 @@ TEST(ChangedSettings, ReplicasThatWereCompactedDifferentlyRepairEachOther) {
       const auto survivors = compacted.Records();
       Replica& corrupt = is_compacted_here ? compacted : full;
       corrupt.CorruptFirstSegment(250, 450);
-      corrupt.RepairFrom(is_compacted_here ? full : compacted, piece_bytes);
+      const auto repaired = corrupt.RepairFrom(is_compacted_here ? full : compacted, piece_bytes);
+      ASSERT_TRUE(repaired) << repaired.error();
       EXPECT_TRUE(corrupt.log->damages().empty());
       EXPECT_TRUE(std::ranges::includes(corrupt.Records(), survivors));
     }

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "storage/log/log_fixture.h"
-#include "storage/log/tail_index.h"
 
 namespace weir::log {
 namespace {
@@ -340,7 +339,6 @@ TEST_P(Crash, AnywhereInAReplacementLeavesTheOldOrTheNew) {
       }
       ASSERT_TRUE(found == before || found == after) << where;
       for (const std::string& path : t.world.Paths()) {
-        if (path.ends_with(kTailIndexName.ToString())) continue;
         EXPECT_FALSE(path.ends_with(".swap") || path.ends_with(".cleaned")) << where << path;
       }
       CheckGoesOn(t, where);

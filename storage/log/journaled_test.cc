@@ -256,7 +256,6 @@ TEST_F(JournalBypassTest, SavesTheEpochsOfACorruptSegmentBeforeItSkipsLostRecord
   t_.Crash();
   Open();
   EXPECT_EQ(t_.log->epochs().EpochAt(Offset(2)), LeaderEpoch(2));
-  ASSERT_TRUE(t_.Diagnose());
   EXPECT_TRUE(t_.Read(2, 3));
 }
 

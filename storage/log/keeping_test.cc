@@ -56,12 +56,12 @@ TEST(Keeping, FilesAreKafkas) {
   Filled t(options, 3);
   t.Close();
   EXPECT_EQ(t.Names(),
-            (Strings{"00000000000000000000.index", "00000000000000000000.log",
-                     "00000000000000000000.timeindex", "00000000000000000002.index",
+            (Strings{"00000000000000000000.batchindex", "00000000000000000000.index",
+                     "00000000000000000000.log", "00000000000000000000.timeindex",
+                     "00000000000000000002.batchindex", "00000000000000000002.index",
                      "00000000000000000002.log", "00000000000000000002.snapshot",
                      "00000000000000000002.timeindex", "00000000000000000003.snapshot",
-                     "09223372036854775807.index.cleaned", "leader-epoch-checkpoint",
-                     "partition.metadata", "weir-checkpoint"}));
+                     "leader-epoch-checkpoint", "partition.metadata", "weir-checkpoint"}));
   EXPECT_EQ(*t.File("leader-epoch-checkpoint"), "0\n1\n1 0\n");
   EXPECT_EQ(*t.File("partition.metadata"), "version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ");
   // The time index ends with the largest timestamp.
@@ -506,7 +506,7 @@ TEST(Damage, IsNeverServedAndItsPlaceIsSaid) {
   EXPECT_NE(damaged.error().message.find("00000000000000000005.log"), std::string::npos);
   ASSERT_EQ(t.log->damages().size(), 1u);
   EXPECT_EQ(t.log->damages()[0].from, Offset(7));
-  EXPECT_EQ(t.log->damages()[0].to, Offset(10));
+  EXPECT_EQ(t.log->damages()[0].to, Offset(8));
   EXPECT_TRUE(t.Read(10, 16));
   // It is mended by cutting it off.
   ASSERT_TRUE(t.Truncate(t.log->damages()[0].from.value()));
@@ -537,7 +537,7 @@ TEST(Damage, IsFoundByScrubbingClosedSegments) {
   EXPECT_GT(rounds, 4) << "it takes about as much as it is told at a time";
   ASSERT_EQ(found.size(), 1u);
   EXPECT_EQ(found[0].from, Offset(8));
-  EXPECT_EQ(found[0].to, Offset(10));
+  EXPECT_EQ(found[0].to, Offset(9));
   EXPECT_EQ(found[0].position, file->size() / 5 * 3);
   EXPECT_EQ(t.log->damages(), found);
 }
@@ -555,7 +555,6 @@ TEST(Damage, InTheMiddleIsSaidWhenTheLogOpens) {
   const Damage& damage = t.log->damages()[0];
   EXPECT_NE(damage.file.find("00000000000000000005.log"), std::string::npos);
   EXPECT_EQ(damage.position, batch * 2);
-  EXPECT_EQ(damage.bytes, batch);
   EXPECT_EQ(damage.from, Offset(7));
   EXPECT_EQ(damage.to, Offset(8));
   EXPECT_EQ(t.log->end(), Offset(16));

@@ -7,7 +7,6 @@
 
 #include "common/records/marker.h"
 #include "storage/log/log_fixture.h"
-#include "storage/log/offset_gaps.h"
 
 namespace weir::log {
 namespace {
@@ -150,8 +149,9 @@ TEST(Prepend, RemembersAGapAtTheEndOfThePrefix) {
   shortened.Put(shortened.log->PrefixPath(), StampedBatches(15, 18));
   ASSERT_TRUE(shortened.Wait<Result<void>>(
       [&](auto done) { shortened.log->Prepend({Offset(15), Offset(20)}, std::move(done)); }));
-  EXPECT_NE(shortened.world.Find(std::string(kFolder) + "/" + std::string(kOffsetGapsName)),
-            nullptr);
+  shortened.Crash();
+  shortened.Open();
+  EXPECT_TRUE(shortened.log->may_have_gaps());
 }
 
 TEST(Prepend, RefusesRecordsThatDoNotEndAtTheStart) {

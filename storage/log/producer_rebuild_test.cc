@@ -3,7 +3,9 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "common/records/marker.h"
@@ -41,14 +43,15 @@ class ProducerRebuild : public testing::Test, public LogFixture {
     Close();
     Put(PathOf(SnapshotName(end)), "corrupt");
   }
-  void Repair(size_t offset) {
-    ASSERT_TRUE(Diagnose());
-    ASSERT_TRUE(Mend(stored_.at(offset)));
+  // The other replicas have only this batch.
+  void Repair(int64_t offset) {
+    const auto repaired = RepairWith(offset);
+    ASSERT_TRUE(Read(offset, offset + 1)) << (repaired ? "" : repaired.error().message);
   }
   // Reopens the log as a replica does, which must be needed at most once.
   void Settle() {
     for (int round = 0; round < 3; ++round) {
-      ASSERT_TRUE(Diagnose());
+      std::ignore = RepairWith(std::nullopt);
       world.Pass(std::chrono::seconds(10));
       const size_t failures = events.failed.size();
       Upkeep(0);
@@ -65,6 +68,12 @@ class ProducerRebuild : public testing::Test, public LogFixture {
   }
 
  private:
+  Result<void> RepairWith(std::optional<int64_t> offset) {
+    return LogFixture::Repair([&](Offset from, Offset) -> Result<Bytes> {
+      if (from.value() != offset) return Fail(Error::Kind::kCorrupt, "no replica has it");
+      return stored_.at(static_cast<size_t>(*offset));
+    });
+  }
   static std::string PathOf(const std::string& name) { return std::string(kFolder) + "/" + name; }
   static Bytes BatchFor(char letter) {
     if (letter == 'p') return BatchOf("value");
@@ -89,7 +98,6 @@ TEST_F(ProducerRebuild, IncludesARepairedBatchAfterAnotherIsDeleted) {
   Open();
   ASSERT_FALSE(Read(1, 2));
   Repair(3);
-  ASSERT_TRUE(Diagnose());
   ASSERT_TRUE(DeleteBefore(2));
   Settle();
   EXPECT_EQ(AbortedCount(), 1U);

@@ -208,11 +208,8 @@ TEST_F(TransactionalLog, FindsAnAbortWhoseRecordsARepairBringsBack) {
   world.RunAll();
   EXPECT_EQ(AbortedIn(0, 8), Firsts{0});
   (*world.Find(PathOf(RecordsName(Offset(0)))))[first_bytes - 2] ^= 1;
-  ASSERT_TRUE(
-      Wait<Result<Scrubbed>>([&](auto done) { log->Scrub(Offset(0), 1 << 20, std::move(done)); }));
-  ASSERT_TRUE(
-      Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); }));
-  ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(lost, std::move(done)); }));
+  Scrub();
+  ASSERT_TRUE(Repair([&](Offset, Offset) { return lost; }));
   EXPECT_EQ(StableAt(8), 0);
   Upkeep(8);
   Open();
@@ -279,9 +276,7 @@ TEST_F(TransactionalLog, ShowsNothingAsCommittedWhoseMarkerItCouldNotRead) {
   Close();
   Open();
   EXPECT_EQ(StableAt(7), 0);
-  ASSERT_TRUE(
-      Wait<Result<std::optional<Damage>>>([&](auto done) { log->Diagnose(std::move(done)); }));
-  ASSERT_TRUE(Wait<Result<void>>([&](auto done) { log->Mend(marker, std::move(done)); }));
+  ASSERT_TRUE(Repair([&](Offset, Offset) { return marker; }));
   Upkeep(7);
   ASSERT_EQ(events.failed.size(), 1u);
   log.reset();
