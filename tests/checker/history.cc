@@ -2,6 +2,7 @@
 #include "tests/checker/history.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <sstream>
 
@@ -17,7 +18,11 @@ std::string Words(const Parts&... parts) {
 
 // Long enough that batches span blocks of the disk, and different for each record.
 std::string PaddingOf(const Written& record) {
-  return std::string(static_cast<size_t>(20 + record.number % 180), 'a' + record.number % 26);
+  constexpr std::array<int64_t, 5> kLargeBytes = {2'000, 135'000, 100, 30'000, 135'000};
+  const int64_t least = record.key.starts_with(kLargeKeyPrefix)
+                            ? kLargeBytes[record.number % kLargeBytes.size()]
+                            : 20;
+  return std::string(static_cast<size_t>(least + record.number % 180), 'a' + record.number % 26);
 }
 
 }  // namespace

@@ -24,6 +24,9 @@ struct Written {
   auto operator<=>(const Written&) const = default;
 };
 
+// Some records with such a key are larger than what the journal takes of one partition.
+inline constexpr char kLargeKeyPrefix[] = "large-";
+
 // The value that carries it, and back; nothing if it is no such value.
 std::string ValueOf(const Written& record);
 std::optional<Written> ParseValue(const std::string& key, const std::string& value);

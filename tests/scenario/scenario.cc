@@ -11,6 +11,7 @@
 #include "client/driver/admin.h"
 #include "common/base/concat.h"
 #include "controller/controller.h"
+#include "storage/storage_node.h"
 #include "tests/cluster/security_admin.h"
 #include "tests/scenario/queue_statement.h"
 
@@ -46,6 +47,16 @@ security::Settings SecurityNamed(const std::string& name) {
   CHECK_EQ(name, "certificates") << "a cluster's security is sasl or certificates";
   settings.protocols["kafka"] = security::Protocol::kSsl;
   return settings;
+}
+
+void HurryUpkeep(Duration pause, cluster::ClusterShape& shape) {
+  CHECK(!shape.place_node) << "a cluster with a bucket has its own upkeep";
+  shape.scrub.round_min = shape.scrub.noted_every = pause;
+  shape.place_node = [pause](const std::string& /*name*/, host::Host host,
+                             storage::StorageNodeConfig& config) {
+    config.keeping.cleaning.pause = pause;
+    return host;
+  };
 }
 
 // A partition waits two minutes for its last leader's directory, which may only be unmounted. The
@@ -112,6 +123,7 @@ Verdict Scenario::Run() {
     verdict_.sent += tiered_->updates();
     verdict_.acknowledged += tiered_->updates();
   }
+  trimming_.reset();
   flooding_.clear();
   rereading_.clear();
   no_harm_.reset();
@@ -158,6 +170,7 @@ void Scenario::Do(const Words& words) {
   if (verb == "queue") return AddQueue(words);
   if (verb == "route") return AddRoute(words);
   if (verb == "tenants") return AddTenants(words);
+  if (verb == "trim" && !tiered_) return Trim(words);
   if (TieredTopics::IsVerb(verb)) return AddTieredClient(words);
   if (verb == "administer") return Administer();
   if (verb == "replace" && words.at(1) == "voters") return ReplaceVoters(words);
@@ -192,6 +205,7 @@ void Scenario::MakeCluster(const Words& words) {
   if (settings.contains("security")) shape.security = SecurityNamed(settings["security"]);
   if (settings.contains("bucket")) TieredTopics::AddBucket(seed_, settings, shape);
   if (settings.contains("scrub")) shape.scrub.bytes_per_second = NumberOr(settings, "scrub", 0);
+  if (settings.contains("upkeep")) HurryUpkeep(ParseDuration(settings["upkeep"]), shape);
   cluster_ = std::make_unique<cluster::Cluster>(seed_, shape);
   ShapeDisks(settings);
   if (shape.bucket) tiered_ = std::make_unique<TieredTopics>(*cluster_, *shape.bucket);
@@ -276,6 +290,7 @@ void Scenario::Produce(const Words& words) {
     shape.acks = settings["acks"] == "all" ? -1 : NumberOr(settings, "acks", -1);
   shape.speaks_kafka = SpeaksKafka(settings);
   if (shape.speaks_kafka) shape.key_prefix = "kafka-key-";
+  if (settings["size"] == "large") shape.key_prefix.insert(0, checker::kLargeKeyPrefix);
   // One leader's word, or none, is no promise; nor is the page cache, unless the scenario says so.
   Settings& configs = topics_[shape.topic];
   bool is_weak = shape.acks != -1 || configs["weir.durability"] == "cache";
@@ -478,6 +493,11 @@ void Scenario::AddTieredClient(const Words& words) {
   tiered_->AddClient(words[0], words.at(1), DrawSettings(words, shape_));
 }
 
+void Scenario::Trim(const Words& words) {
+  const Duration interval = ParseDuration(DrawSettings(words, shape_).at("every"));
+  trimming_ = std::make_unique<Trimming>(*cluster_, words.at(1), interval, histories_[words.at(1)]);
+}
+
 void Scenario::JudgeTenants() {
   std::vector<std::pair<PartitionIndex, client::ReadRecord>> found;
   if (auto read = ReadAll(tenancy_->topic(), &found); !read) {
@@ -531,6 +551,7 @@ void Scenario::Move(const Words& words) {
 void Scenario::EndProducing() {
   has_ended_producing_ = true;
   EndLoad();
+  trimming_.reset();
   for (auto& replacing : replacing_) replacing->End();
   if (recreating_) recreating_->End();
   if (moving_) moving_->End();
@@ -583,6 +604,7 @@ void Scenario::Heal(Duration within) {
   if (swarm_ && !cluster_->world().RunUntil([this] { return swarm_->idle(); }, within)) {
     Wrong(Checker::kProgress, "a controller with a new disk does not vote again in time");
   }
+  if (swarm_ && verdict_.wrong.empty()) Wrong(Checker::kReplicas, swarm_->AwaitRepairs());
   // While more is sent all the time there may be no moment without some under way.
   if (has_ended_producing_ &&
       !cluster_->world().RunUntil([this] { return IsSettled(); }, std::chrono::seconds(130))) {

@@ -33,6 +33,14 @@
 //   flood clicks bytes=3000000 acks=1
 //   reread clicks clients=4
 //
+// Corrupt files (tests/scenario/storage_faults.h), which "heal within" also waits to be repaired.
+// With upkeep=1s, nodes scrub and compact that often. Large records are up to 135 KB:
+//
+//   cluster scrub=4000000 upkeep=1s
+//   produce images rate=4 size=large
+//   trim events every=1s
+//   faults for 8s kinds=corrupt-crash,corrupt-segment
+//
 // Health is checked whenever a request is stuck (tests/checker/true_health.h). After "watch health"
 // its advice is checked all the time.
 //
@@ -86,6 +94,7 @@
 #include "tests/scenario/settings.h"
 #include "tests/scenario/swarm.h"
 #include "tests/scenario/tiered_topics.h"
+#include "tests/scenario/trimming.h"
 #include "tests/workload/administering.h"
 #include "tests/workload/bursting.h"
 #include "tests/workload/consuming.h"
@@ -154,6 +163,7 @@ class Scenario {
   void AddRoute(const Words& words);
   void AddTenants(const Words& words);
   void AddTieredClient(const Words& words);
+  void Trim(const Words& words);
   void JudgeTenants();
   void Administer();
   void ReplaceVoters(const Words& words);
@@ -204,6 +214,7 @@ class Scenario {
   std::unique_ptr<checker::Folds> folds_;
   std::unique_ptr<workload::Tenancy> tenancy_;
   std::unique_ptr<TieredTopics> tiered_;
+  std::unique_ptr<Trimming> trimming_;
   int voters_ = 3;
   std::map<std::string, checker::History> histories_;
   std::map<std::string, std::unique_ptr<workload::Producing>> producing_;

@@ -33,6 +33,7 @@ constexpr FaultKind kProcessKinds[] = {
     FaultKind::kDiskErrors, FaultKind::kWipe,      FaultKind::kBitFlip, FaultKind::kSyncErrors,
     FaultKind::kReadErrors, FaultKind::kOlderCopy,
 };
+constexpr FaultKind kCorruptionKinds[] = {FaultKind::kCorruptCrash, FaultKind::kCorruptSegment};
 constexpr FaultKind kBucketKinds[] = {
     FaultKind::kBucketDown,
     FaultKind::kBucketReadOnly,
@@ -47,6 +48,10 @@ constexpr FaultKind kBucketKinds[] = {
 
 // Long enough for a write to land after a failover and a sweep.
 constexpr Duration kLateWriteMax = std::chrono::seconds(5);
+
+// The scrubber reads a batch once it is below the recovery point, which takes about a minute.
+constexpr Duration kRepairTimeMax = std::chrono::seconds(150);
+constexpr Duration kRepairPoll = std::chrono::milliseconds(250);
 
 std::vector<FaultKind> Allowed(const Settings& settings, std::span<const FaultKind> kinds) {
   auto list = [&](const std::string& key) {
@@ -85,10 +90,37 @@ void AddProcessFaults(sim::Chance& chance, Duration time, const Settings& settin
   sim::FaultBudget budget;
   budget.processes = names;
   budget.kinds = Allowed(settings, kProcessKinds);
+  if (settings.contains("kinds") && names[0].starts_with("node-")) {
+    std::ranges::copy(Allowed(settings, kCorruptionKinds), std::back_inserter(budget.kinds));
+  }
   int drawn = static_cast<int>(chance.Between(1, static_cast<int64_t>(names.size())));
   budget.down_max = static_cast<size_t>(NumberOr(settings, "down", drawn));
   SetTimes(time, settings, budget);
   for (Fault& fault : DrawFaults(chance, budget)) faults.push_back(std::move(fault));
+}
+
+// In each outage, the nodes crash in its first quarter and return in its second. If they are far
+// enough apart, the ISR shrinks to the last one, and the first to return waits for the others.
+std::vector<Fault> DrawOutages(sim::Chance& chance, Duration time, int count,
+                               const std::vector<std::string>& nodes) {
+  const int64_t quarter_ms = time / std::chrono::milliseconds(1) / count / 4;
+  std::vector<Fault> faults;
+  for (int outage = 0; outage < count; ++outage) {
+    const int64_t crashes_ms = chance.Coin() ? quarter_ms : chance.Between(0, 5);
+    const auto at = [&](int64_t quarter, int64_t spread_ms) {
+      return std::chrono::milliseconds((4 * outage + quarter) * quarter_ms +
+                                       chance.Between(0, spread_ms));
+    };
+    for (const std::string& node : nodes) {
+      faults.push_back({.kind = chance.Happens(0.8) ? FaultKind::kCorruptCrash : FaultKind::kKill,
+                        .begin = at(0, crashes_ms),
+                        .end = at(1, quarter_ms) + std::chrono::milliseconds(10),
+                        .who = {node},
+                        .amount = chance.Between(1, sim::kFaultSeedMax)});
+    }
+  }
+  std::ranges::sort(faults, {}, [](const Fault& each) { return std::tie(each.begin, each.who); });
+  return faults;
 }
 
 // Whose links among each other the faults may strike.
@@ -153,6 +185,9 @@ bool IsOfDisk(FaultKind kind) {
 std::vector<Fault> DrawSwarm(uint64_t seed, Duration time, const Settings& settings,
                              const cluster::Cluster& cluster, bool has_bucket) {
   sim::Chance chance(seed ^ 0x5eed0ffa1175);
+  if (const int outages = NumberOr(settings, "outages", 0)) {
+    return DrawOutages(chance, time, outages, cluster.node_names());
+  }
   std::vector<Fault> faults;
   auto over = settings.find("over");
   CHECK(over == settings.end() || over->second == "controllers" || over->second == "nodes" ||
@@ -181,7 +216,17 @@ std::vector<Fault> DrawSwarm(uint64_t seed, Duration time, const Settings& setti
   return faults;
 }
 
+Swarm::Swarm(cluster::Cluster& cluster, checker::Everything& everything, sim::SimBucket* bucket)
+    : cluster_(cluster),
+      bucket_(bucket),
+      lost_disks_(cluster, everything),
+      storage_faults_(cluster, [](const std::string& line) { LOG(WARNING) << "FAULT: " << line; }) {
+}
+
 void Swarm::Begin(const std::vector<Fault>& faults) {
+  for (const Fault& fault : faults) {
+    if (fault.kind == FaultKind::kCorruptCrash) RememberBefore(fault);
+  }
   cluster_.Supervise([this](const std::string& name) { return IsExcused(name); });
   ScheduleFaults(
       cluster_.world(), faults, [this](sim::Process& process) { cluster_.Restart(process.name()); },
@@ -195,6 +240,7 @@ void Swarm::Begin(const std::vector<Fault>& faults) {
 
 void Swarm::Hear(const Fault& fault, bool begins) {
   if (IsBucketFault(fault.kind)) return HearOfBucket(fault, begins);
+  if (std::ranges::count(kCorruptionKinds, fault.kind) > 0) return HearOfCorruption(fault, begins);
   if (std::ranges::count(fault.who, "client") > 0) client_faults_ += begins ? 1 : -1;
   const std::string& name = fault.who[0];
   if (IsOfDisk(fault.kind)) {
@@ -210,6 +256,37 @@ void Swarm::HearOfBucket(const Fault& fault, bool begins) {
   const auto faults = begins ? std::optional(BucketFaultsOf(fault)) : std::nullopt;
   if (fault.who[0] != sim::kWholeBucket) return bucket_->SetFaultsOf(fault.who[0], faults);
   bucket_->faults() = faults.value_or(sim::BucketFaults());
+}
+
+// From 2 ms to 2 s earlier, so that a lost write may be the very last one, or many.
+void Swarm::RememberBefore(const Fault& crash) {
+  const Duration lead = std::chrono::milliseconds(2 << (crash.amount % 11));
+  cluster_.world().After(std::max(crash.begin - lead, Duration(0)),
+                         [this, name = crash.who[0]] { storage_faults_.Remember(name); });
+}
+
+// A crashed node is corrupted as it returns. Of several, the first to return is then the victim,
+// which is the one that might lead without the others.
+void Swarm::HearOfCorruption(const Fault& fault, bool begins) {
+  const std::string& name = fault.who[0];
+  sim::Chance chance(static_cast<uint64_t>(fault.amount));
+  if (fault.kind == FaultKind::kCorruptSegment) {
+    if (begins) storage_faults_.CorruptRunning(name, chance);
+    return;
+  }
+  sim::Process& process = cluster_.world().process(name);
+  if (process.alive()) chance.Coin() ? process.PowerLoss() : process.Kill();
+  if (begins) return;
+  storage_faults_.CorruptCrashed(name, chance);
+  cluster_.Restart(name);
+}
+
+std::vector<std::string> Swarm::AwaitRepairs() {
+  const Instant deadline = cluster_.world().now() + kRepairTimeMax;
+  while (!storage_faults_.Unhealed().empty() && cluster_.world().now() < deadline) {
+    cluster_.world().RunFor(kRepairPoll);
+  }
+  return storage_faults_.Unhealed();
 }
 
 // From here on it has another mark.

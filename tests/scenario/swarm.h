@@ -13,6 +13,7 @@
 #include "tests/cluster/cluster.h"
 #include "tests/scenario/lost_disks.h"
 #include "tests/scenario/settings.h"
+#include "tests/scenario/storage_faults.h"
 #include "tests/sim/faults.h"
 #include "tests/sim/sim_bucket.h"
 
@@ -23,7 +24,9 @@ namespace weir::scenario {
 // `down=N` says how many of a kind may be down at once, drawn from 1 to all if not given;
 // `kinds=kill,pause` or `without=cut`, all if not given; `gap=2s` between two on average, and
 // `length=1s` of each, are upper bounds of what is drawn. The kind `bucket` stands for all faults
-// of the bucket, which are drawn only if there is one.
+// of the bucket, which are drawn only if there is one. `corrupt-crash` and `corrupt-segment` are
+// drawn only if they are named, and do not go with `wipe` or `older-copy`. With `outages=2` there
+// are no other faults than that all nodes crash, twice, and return with corrupt files.
 std::vector<sim::Fault> DrawSwarm(uint64_t seed, Duration time, const Settings& settings,
                                   const cluster::Cluster& cluster, bool has_bucket);
 
@@ -31,12 +34,13 @@ std::vector<sim::Fault> DrawSwarm(uint64_t seed, Duration time, const Settings& 
 // not, its process dies and comes back, or nothing happens. All outlive this, and this the run.
 class Swarm {
  public:
-  Swarm(cluster::Cluster& cluster, checker::Everything& everything, sim::SimBucket* bucket)
-      : cluster_(cluster), bucket_(bucket), lost_disks_(cluster, everything) {}
+  Swarm(cluster::Cluster& cluster, checker::Everything& everything, sim::SimBucket* bucket);
 
   void Begin(const std::vector<sim::Fault>& faults);
   // All that was lost is replaced.
   bool idle() const { return lost_disks_.idle(); }
+  // Runs the world until all corruption is repaired. Returns what is not, in words.
+  std::vector<std::string> AwaitRepairs();
   // A fault of a link impairs the clients' own network now.
   bool impairs_clients() const { return client_faults_ > 0; }
   // What should not have gone on, and did, in words.
@@ -46,6 +50,8 @@ class Swarm {
   void Hear(const sim::Fault& fault, bool begins);
   void HearOfQuorumDisk(const sim::Fault& fault, bool begins);
   void HearOfBucket(const sim::Fault& fault, bool begins);
+  void HearOfCorruption(const sim::Fault& fault, bool begins);
+  void RememberBefore(const sim::Fault& crash);
   void StartAgainLater(sim::Process& process);
   void TakeCopy(const std::string& name);
   void PutCopyBack(const std::string& name);
@@ -58,6 +64,7 @@ class Swarm {
   // Null if the cluster has none.
   sim::SimBucket* const bucket_;
   LostDisks lost_disks_;
+  StorageFaults storage_faults_;
   int client_faults_ = 0;
   std::set<std::string> flipped_;
   // Of the disks of nodes, taken as a fault began.

@@ -85,6 +85,10 @@ std::string_view NameOf(FaultKind kind) {
       return "clock-jump";
     case FaultKind::kDrift:
       return "drift";
+    case FaultKind::kCorruptCrash:
+      return "corrupt-crash";
+    case FaultKind::kCorruptSegment:
+      return "corrupt-segment";
     case FaultKind::kBucketDown:
       return "bucket-down";
     case FaultKind::kBucketReadOnly:

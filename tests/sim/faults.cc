@@ -46,6 +46,8 @@ constexpr std::array kDefinitions = {
     Definition{FaultKind::kBitFlip, Target::kProcess},
     Definition{FaultKind::kClockJump, Target::kProcess, -1500, 1500},
     Definition{FaultKind::kDrift, Target::kProcess, -50'000, 50'000},
+    Definition{FaultKind::kCorruptCrash, Target::kProcess, 1, kFaultSeedMax},
+    Definition{FaultKind::kCorruptSegment, Target::kProcess, 1, kFaultSeedMax},
     Definition{FaultKind::kBucketDown, Target::kBucket},
     Definition{FaultKind::kBucketReadOnly, Target::kBucket},
     Definition{FaultKind::kBucketForbidden, Target::kBucket},
@@ -185,6 +187,8 @@ void BeginOnProcess(const Fault& fault, Process& process) {
       return process.SetDrift(fault.amount);
     case FaultKind::kBitFlip:
     case FaultKind::kOlderCopy:
+    case FaultKind::kCorruptCrash:
+    case FaultKind::kCorruptSegment:
       return;
     default:
       if (process.alive()) process.Kill();
@@ -234,6 +238,8 @@ void EndOnProcess(const Fault& fault, Process& process,
       return restart(process);
     case FaultKind::kBitFlip:
     case FaultKind::kOlderCopy:
+    case FaultKind::kCorruptCrash:
+    case FaultKind::kCorruptSegment:
       return;
     default:
       if (!process.alive()) restart(process);

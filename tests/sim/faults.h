@@ -55,6 +55,10 @@ enum class FaultKind {
   kClockJump,
   // Both clocks run at another speed.
   kDrift,
+  // A storage node crashes, and returns with corrupt files. A running one has a segment corrupted.
+  // The listener carries both out, and draws the details with `amount` as the seed.
+  kCorruptCrash,
+  kCorruptSegment,
   // Faults of the bucket, as one process sees it, or all if `who` is kWholeBucket. The listener
   // carries them out.
   kBucketDown,
@@ -70,6 +74,7 @@ enum class FaultKind {
 };
 
 inline constexpr std::string_view kWholeBucket = "bucket";
+inline constexpr int64_t kFaultSeedMax = 999'999'999;
 
 bool IsBucketFault(FaultKind kind);
 
