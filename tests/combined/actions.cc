@@ -11,6 +11,7 @@
 #include "proto/admin/records.pb.h"
 #include "proto/admin/tiering.pb.h"
 #include "tests/cluster/security_admin.h"
+#include "tests/scenario/storage_faults.h"
 
 namespace weir::combined {
 namespace {
@@ -201,7 +202,42 @@ std::optional<std::string> BusyRegistryLeader(Deployment& deployment) {
   return "node-" + std::to_string(leader.value());
 }
 
+// It begins and ends with a whole cluster, because other actions may leave a single copy.
+bool KillAndCorrupt(Deployment& deployment) {
+  if (!deployment.Heal()) return false;
+  sim::Chance& chance = deployment.chance();
+  cluster::Cluster& cluster = deployment.site().cluster();
+  scenario::StorageFaults faults(cluster,
+                                 [&](const std::string& line) { deployment.Tell("  " + line); });
+  std::vector<std::string> victims = cluster.node_names();
+  const auto shuffle = [&] {
+    for (size_t i = 1; i < victims.size(); ++i) std::swap(victims[i], victims[chance.Below(i + 1)]);
+  };
+  shuffle();
+  if (chance.Happens(0.6)) victims.resize(1);
+  for (const std::string& victim : victims) faults.Remember(victim);
+  for (const std::string& victim : victims) {
+    deployment.RunBetween(0, chance.Coin() ? 5 : 600);
+    const bool loses_power = chance.Coin();
+    deployment.Tell("  " + victim + (loses_power ? " loses power" : " is killed"));
+    loses_power ? cluster.PowerLoss(victim) : cluster.Kill(victim);
+  }
+  shuffle();
+  for (const std::string& victim : victims) {
+    deployment.RunBetween(10, 800);
+    faults.CorruptCrashed(victim, chance);
+    deployment.Tell("  " + victim + " returns");
+    cluster.Restart(victim);
+  }
+  if (!deployment.Heal()) return false;
+  return deployment.site().Await([&] { return faults.Unhealed().empty(); }) ||
+         deployment.Require(false, faults.Unhealed().front());
+}
+
 bool Kill(Deployment& deployment) {
+  if (deployment.plan().has_storage_faults && deployment.chance().Happens(0.8)) {
+    return KillAndCorrupt(deployment);
+  }
   sim::Chance& chance = deployment.chance();
   cluster::Cluster& cluster = deployment.site().cluster();
   std::vector<std::string> victims =

@@ -14,6 +14,7 @@ using testing::IsEmpty;
 using testing::Not;
 
 constexpr uint64_t kSeeds = 150;
+constexpr uint64_t kSeedsWithStorageFaults = 10;
 
 TEST(Combined, KeepsEveryPromiseAndReachesEveryPair) {
   Coverage coverage;
@@ -23,6 +24,13 @@ TEST(Combined, KeepsEveryPromiseAndReachesEveryPair) {
     coverage.Add(outcome.pairs);
   }
   EXPECT_THAT(coverage.Unreached(), IsEmpty());
+}
+
+TEST(Combined, KeepsEveryPromiseWithStorageFaults) {
+  for (uint64_t seed = 1; seed <= kSeedsWithStorageFaults; ++seed) {
+    const Outcome outcome = RunSeedApart(seed, true);
+    EXPECT_TRUE(outcome.violations.empty()) << DescribeFailure(seed, outcome, true);
+  }
 }
 
 TEST(Combined, RunsASeedTheSameWayTwice) {

@@ -144,7 +144,8 @@ void Deployment::Install() {
         .threads_max = plan_.Has(Feature::kThreads) ? 3 : 1,
         .is_secured = plan_.Has(Feature::kSecurity),
         .has_registry = plan_.Has(Feature::kSchemas),
-        .has_mirror_listener = plan_.Has(Feature::kMirroring)},
+        .has_mirror_listener = plan_.Has(Feature::kMirroring),
+        .scrubs = plan_.has_storage_faults},
        std::nullopt);
   Require(site_->Configure("cluster",
                            {{"weir.remote.loss.window.ms", std::to_string(kLossWindow.count())},

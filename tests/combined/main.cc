@@ -18,6 +18,7 @@ DEFINE_bool(trace, false, "With one seed: a line for each event, to the standard
 DEFINE_uint64(failures, 1, "How many seeds may fail before the others are left out.");
 DEFINE_bool(pairs, false, "Print how many seeds reached each pair, and fail if none did.");
 DEFINE_string(feature, "", "With --seeds: only those that choose this feature, such as mirroring.");
+DEFINE_bool(storage_faults, false, "Nodes that are killed return with corrupt files.");
 DEFINE_string(bug, "", "The planted bug that the cluster has.");
 
 namespace weir::combined {
@@ -50,9 +51,11 @@ std::optional<SeedRange> ParseSeeds(std::string_view text) {
 }
 
 int RunOne(uint64_t seed) {
-  const Outcome outcome =
-      RunSeed(seed, [](const std::string& line) { std::cerr << "== " + line + '\n'; }, FLAGS_trace);
-  if (!outcome.violations.empty()) std::cout << DescribeFailure(seed, outcome);
+  const Outcome outcome = RunSeed(
+      seed, FLAGS_storage_faults, [](const std::string& line) { std::cerr << "== " + line + '\n'; },
+      FLAGS_trace);
+  if (!outcome.violations.empty())
+    std::cout << DescribeFailure(seed, outcome, FLAGS_storage_faults);
   std::cout << "seed " << seed << ": " << outcome.summary << '\n';
   return outcome.violations.empty() ? 0 : 1;
 }
@@ -70,11 +73,11 @@ int RunMany(SeedRange seeds) {
     const uint64_t seed = seeds.first + i;
     if (!IsSelected(seed)) continue;
     ++runs;
-    const Outcome outcome = RunSeedApart(seed);
+    const Outcome outcome = RunSeedApart(seed, FLAGS_storage_faults);
     coverage.Add(outcome.pairs);
     if (outcome.violations.empty()) continue;
     ++failures;
-    std::cout << DescribeFailure(seed, outcome) << std::endl;
+    std::cout << DescribeFailure(seed, outcome, FLAGS_storage_faults) << std::endl;
   }
   for (const auto& [pair, count] : coverage.counts()) {
     if (FLAGS_pairs) std::cout << count << '\t' << pair << '\n';

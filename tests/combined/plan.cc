@@ -10,6 +10,8 @@ namespace {
 
 constexpr int kActionsMin = 7;
 constexpr int kActionsMax = 10;
+// A run with storage faults has this many more kills.
+constexpr int kCorruptions = 2;
 // A second cluster doubles the time of a run.
 constexpr double kMirroringProbability = 0.15;
 
@@ -71,7 +73,7 @@ void Foresee(Action action, std::set<Feature>& features) {
 
 }  // namespace
 
-Plan DrawPlan(uint64_t seed) {
+Plan DrawPlan(uint64_t seed, bool has_storage_faults) {
   sim::Chance chance(seed ^ 0x706c616e);
   Plan plan;
   for (size_t i = 0; i < static_cast<size_t>(Feature::kMirroring); ++i) {
@@ -87,6 +89,11 @@ Plan DrawPlan(uint64_t seed) {
     plan.features.insert(Feature::kMirroring);
     plan.fails_over = chance.Happens(0.6);
     plan.fails_back = chance.Happens(0.4);
+  }
+  plan.has_storage_faults = has_storage_faults;
+  for (int i = 0; has_storage_faults && i < kCorruptions; ++i) {
+    const int64_t place = chance.Between(1, std::ssize(plan.actions));
+    plan.actions.insert(plan.actions.begin() + place, Action::kKill);
   }
   return plan;
 }

@@ -86,10 +86,12 @@ struct Plan {
   // How a run with a mirror ends. Without a failover, the copy is promoted.
   bool fails_over = false;
   bool fails_back = false;
+  // Nodes that are killed return with corrupt files.
+  bool has_storage_faults = false;
 
   bool Has(Feature feature) const { return features.contains(feature); }
 };
 
-Plan DrawPlan(uint64_t seed);
+Plan DrawPlan(uint64_t seed, bool has_storage_faults = false);
 
 }  // namespace weir::combined

@@ -57,12 +57,13 @@ std::string SummaryOf(Deployment& deployment) {
 }
 
 // Writes one line for each part of the outcome, between whatever a failed CHECK prints.
-[[noreturn]] void RunAsChild(uint64_t seed) noexcept {
+[[noreturn]] void RunAsChild(uint64_t seed, bool has_storage_faults) noexcept {
   FLAGS_logtostderr = true;
   FLAGS_minloglevel = google::GLOG_FATAL;
   alarm(kRunTimeMax);
-  const Outcome outcome =
-      RunSeed(seed, [](const std::string& line) { std::cerr << "story " + line + '\n'; }, false);
+  const Outcome outcome = RunSeed(
+      seed, has_storage_faults,
+      [](const std::string& line) { std::cerr << "story " + line + '\n'; }, false);
   std::string lines;
   for (const std::string& violation : outcome.violations) lines += "violation " + violation + '\n';
   for (const std::string& pair : outcome.pairs) lines += "pair " + pair + '\n';
@@ -101,10 +102,11 @@ Outcome ParseOutcome(const std::string& text, int status) {
 
 }  // namespace
 
-Outcome RunSeed(uint64_t seed, const std::function<void(const std::string&)>& tell, bool traces) {
+Outcome RunSeed(uint64_t seed, bool has_storage_faults,
+                const std::function<void(const std::string&)>& tell, bool traces) {
   Outcome outcome;
   const auto note = [&](const std::string& line) { tell(outcome.story.emplace_back(line)); };
-  Deployment deployment(seed, DrawPlan(seed), note, traces);
+  Deployment deployment(seed, DrawPlan(seed, has_storage_faults), note, traces);
   note(FeaturesOf(deployment.plan()));
   deployment.Install();
   ReachedPairs pairs;
@@ -137,14 +139,14 @@ Outcome RunSeed(uint64_t seed, const std::function<void(const std::string&)>& te
   return outcome;
 }
 
-Outcome RunSeedApart(uint64_t seed) {
+Outcome RunSeedApart(uint64_t seed, bool has_storage_faults) {
   std::array<int, 2> ends{};
   PCHECK(pipe(ends.data()) == 0);
   const pid_t child = fork();
   PCHECK(child >= 0);
   if (child == 0) {
     dup2(ends[1], STDERR_FILENO);
-    RunAsChild(seed);
+    RunAsChild(seed, has_storage_faults);
   }
   close(ends[1]);
   const std::string text = ReadToEnd(ends[0]);
@@ -154,7 +156,7 @@ Outcome RunSeedApart(uint64_t seed) {
   return ParseOutcome(text, status);
 }
 
-std::string DescribeFailure(uint64_t seed, const Outcome& outcome) {
+std::string DescribeFailure(uint64_t seed, const Outcome& outcome, bool has_storage_faults) {
   std::ostringstream words;
   words << "seed " << seed << " FAILS with " << outcome.violations.size() << " violations\n";
   for (const std::string& line : outcome.story) words << "  " << line << '\n';
@@ -162,6 +164,7 @@ std::string DescribeFailure(uint64_t seed, const Outcome& outcome) {
     words << "  WRONG: " << outcome.violations[i] << '\n';
   }
   words << "replay: bazel run //tests/combined:sim -- --seed=" << seed << " --trace";
+  if (has_storage_faults) words << " --storage_faults";
   if (!planted_bug.empty()) words << " --bug=\"" << planted_bug << '"';
   words << '\n';
   return words.str();

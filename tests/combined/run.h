@@ -23,12 +23,13 @@ struct Outcome {
 
 // In this process. `tell` hears the story as it happens. With `traces`, each event goes to the
 // standard error.
-Outcome RunSeed(uint64_t seed, const std::function<void(const std::string&)>& tell, bool traces);
+Outcome RunSeed(uint64_t seed, bool has_storage_faults,
+                const std::function<void(const std::string&)>& tell, bool traces);
 
 // In a forked process, so that a CHECK that fails is one more violation.
-Outcome RunSeedApart(uint64_t seed);
+Outcome RunSeedApart(uint64_t seed, bool has_storage_faults = false);
 
 // The story, the violations and the command that replays the seed.
-std::string DescribeFailure(uint64_t seed, const Outcome& outcome);
+std::string DescribeFailure(uint64_t seed, const Outcome& outcome, bool has_storage_faults = false);
 
 }  // namespace weir::combined

@@ -14,6 +14,7 @@ namespace weir::combined {
 namespace {
 
 constexpr Duration kRetentionPause = std::chrono::milliseconds(400);
+constexpr Duration kScrubRound = std::chrono::seconds(1);
 constexpr Duration kPollPause = std::chrono::milliseconds(20);
 // Longer than a restore takes.
 constexpr Duration kAttemptTime = std::chrono::seconds(10);
@@ -62,6 +63,7 @@ cluster::ClusterShape Site::ClusterShapeOf(std::shared_ptr<sim::SimBucket> bucke
                               .disks = shape_.disks,
                               .threads_max = shape_.threads_max,
                               .bucket = std::move(bucket)};
+  if (shape_.scrubs) shape.scrub = {.bytes_per_second = 4 << 20, .round_min = kScrubRound};
   shape.place_controller = [this](const auto&, host::Host host, auto& config) {
     config.security.settings = SecurityOf(shape_);
     return host;

@@ -36,6 +36,7 @@ struct SiteShape {
   bool has_registry = false;
   // A listener without TLS, at which another cluster's mirror is User:ANONYMOUS.
   bool has_mirror_listener = false;
+  bool scrubs = false;
 };
 
 template <class Request>
