@@ -605,6 +605,8 @@ void Scenario::Heal(Duration within) {
     Wrong(Checker::kProgress, "a controller with a new disk does not vote again in time");
   }
   if (swarm_ && verdict_.wrong.empty()) Wrong(Checker::kReplicas, swarm_->AwaitRepairs());
+  // A process that cannot start is the likeliest reason.
+  if (!verdict_.wrong.empty()) Wrong(Checker::kProcesses, cluster_->failures());
   // While more is sent all the time there may be no moment without some under way.
   if (has_ended_producing_ &&
       !cluster_->world().RunUntil([this] { return IsSettled(); }, std::chrono::seconds(130))) {

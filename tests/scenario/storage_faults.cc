@@ -35,6 +35,20 @@ std::optional<Offset> OffsetAfter(std::string_view segment, size_t position) {
   return std::nullopt;
 }
 
+// A short or missing segment has none. The comparison of replicas finds what it lacks.
+bool HasWrongBytes(const sim::Corruption& corruption) {
+  return sim::IsSegment(corruption.path) && !corruption.after.empty() &&
+         corruption.before.size() == corruption.after.size();
+}
+
+// The same bit may flip twice, and a lost write may bring intact bytes back.
+bool Undoes(const sim::Corruption& later, const sim::Corruption& earlier) {
+  const size_t from = later.from();
+  const size_t bytes = later.to() - from;
+  return later.path == earlier.path && later.to() <= earlier.before.size() &&
+         later.after.compare(from, bytes, earlier.before, from, bytes) == 0;
+}
+
 }  // namespace
 
 void StorageFaults::Remember(const std::string& node) {
@@ -114,8 +128,10 @@ void StorageFaults::Note(NodeId node, size_t disk, const sim::Corruption& corrup
     CorruptReplica& corrupt = corrupt_[id];
     corrupt.node = node;
     corrupt.crashed_in = std::max(corrupt.crashed_in, crashed_in);
-    // A short or outdated segment has no wrong bytes. The comparison of replicas finds it.
-    if (sim::IsSegment(corruption.path) && corruption.before.size() == corruption.after.size()) {
+    const auto is_undone = [&](const CorruptSegment& each) {
+      return Undoes(corruption, each.corruption);
+    };
+    if (HasWrongBytes(corruption) && std::erase_if(corrupt.segments, is_undone) == 0) {
       corrupt.segments.push_back({disk, corruption});
     }
   }

@@ -99,14 +99,16 @@ void AddProcessFaults(sim::Chance& chance, Duration time, const Settings& settin
   for (Fault& fault : DrawFaults(chance, budget)) faults.push_back(std::move(fault));
 }
 
-// In each outage, the nodes crash in its first quarter and return in its second. If they are far
-// enough apart, the ISR shrinks to the last one, and the first to return waits for the others.
+// In each outage, the nodes crash in its first quarter and return before its last eighth. If they
+// are far enough apart, the ISR shrinks to the last one, and the first to return waits for the
+// others.
 std::vector<Fault> DrawOutages(sim::Chance& chance, Duration time, int count,
                                const std::vector<std::string>& nodes) {
   const int64_t quarter_ms = time / std::chrono::milliseconds(1) / count / 4;
   std::vector<Fault> faults;
   for (int outage = 0; outage < count; ++outage) {
     const int64_t crashes_ms = chance.Coin() ? quarter_ms : chance.Between(0, 5);
+    const int64_t returns_ms = chance.Coin() ? quarter_ms * 5 / 2 : quarter_ms / 2;
     const auto at = [&](int64_t quarter, int64_t spread_ms) {
       return std::chrono::milliseconds((4 * outage + quarter) * quarter_ms +
                                        chance.Between(0, spread_ms));
@@ -114,7 +116,7 @@ std::vector<Fault> DrawOutages(sim::Chance& chance, Duration time, int count,
     for (const std::string& node : nodes) {
       faults.push_back({.kind = chance.Happens(0.8) ? FaultKind::kCorruptCrash : FaultKind::kKill,
                         .begin = at(0, crashes_ms),
-                        .end = at(1, quarter_ms) + std::chrono::milliseconds(10),
+                        .end = at(1, returns_ms) + std::chrono::milliseconds(10),
                         .who = {node},
                         .amount = chance.Between(1, sim::kFaultSeedMax)});
     }

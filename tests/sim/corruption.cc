@@ -21,6 +21,9 @@ namespace {
 constexpr size_t kSectorBytes = 512;
 constexpr size_t kBlockBytes = 4096;
 constexpr int kDrawsMax = 20;
+// The lowest bytes of a batch's offset, length and leader epoch. Its checksum does not cover them,
+// and a wrong value there looks plausible.
+constexpr std::array<size_t, 4> kUncheckedBytes = {7, 7, 11, 15};
 
 constexpr auto kKindNames =
     std::to_array<std::string_view>({"flipped bit", "zeroed sector", "random sector", "lost write",
@@ -64,7 +67,9 @@ std::string DrawPath(Chance& chance, std::span<const std::string> paths) {
   }
   const auto& series = kinds[DrawOne(chance, lots)];
   const auto drawn = std::next(series.begin(), static_cast<ptrdiff_t>(chance.Below(series.size())));
-  return chance.Happens(0.4) ? drawn->second.back() : DrawOne(chance, drawn->second);
+  if (chance.Coin()) return DrawOne(chance, drawn->second);
+  // The log start offset lies in the first segment.
+  return chance.Happens(0.3) ? drawn->second.front() : drawn->second.back();
 }
 
 std::vector<size_t> BatchPositions(std::string_view segment) {
@@ -104,9 +109,9 @@ size_t DrawPosition(Chance& chance, const std::string& path, std::string_view no
                     std::string_view earlier) {
   if (IsSegment(path) && chance.Coin()) {
     const std::vector<size_t> batches = BatchPositions(now);
-    // A batch's checksum does not cover its first bytes.
-    const size_t bytes = chance.Coin() ? records::kStampedBytes : records::kHeaderBytes;
-    if (!batches.empty()) return DrawLate(chance, batches) + chance.Below(bytes);
+    const size_t byte =
+        chance.Coin() ? DrawOne(chance, kUncheckedBytes) : chance.Below(records::kHeaderBytes);
+    if (!batches.empty()) return DrawLate(chance, batches) + byte;
   }
   std::vector<size_t> changes;
   if (chance.Coin()) changes = Changes(chance, now, earlier);
@@ -205,7 +210,9 @@ std::optional<Corruption> CorruptFile(Chance& chance, FileTree& files, const Fil
                                       std::span<const std::string> paths) {
   for (int draw = 0; draw < kDrawsMax && !paths.empty(); ++draw) {
     const std::string path = DrawPath(chance, paths);
-    const auto kind = static_cast<CorruptionKind>(chance.Below(kKindNames.size()));
+    const auto kind = chance.Happens(0.2)
+                          ? CorruptionKind::kFlippedBit
+                          : static_cast<CorruptionKind>(chance.Below(kKindNames.size()));
     Corruption corruption{.kind = kind,
                           .path = path,
                           .before = std::string(ContentsOf(files, path)),
