@@ -19,7 +19,7 @@ namespace {
 
 constexpr int kFilesMax = 3;
 // So many bytes around a corruption tell it from whatever is written there later.
-constexpr size_t kMarginBytes = 256;
+constexpr size_t kMarginBytes = 64;
 
 NodeId NodeNamed(const std::string& name) {
   return NodeId(std::stoi(name.substr(name.rfind('-') + 1)));
@@ -41,12 +41,15 @@ bool HasWrongBytes(const sim::Corruption& corruption) {
          corruption.before.size() == corruption.after.size();
 }
 
-// The same bit may flip twice, and a lost write may bring intact bytes back.
-bool Undoes(const sim::Corruption& later, const sim::Corruption& earlier) {
-  const size_t from = later.from();
-  const size_t bytes = later.to() - from;
-  return later.path == earlier.path && later.to() <= earlier.before.size() &&
-         later.after.compare(from, bytes, earlier.before, from, bytes) == 0;
+std::string SegmentsIn(sim::Process& process, const std::string& directory) {
+  std::string segments;
+  for (size_t number = 0; number < process.disk_count(); ++number) {
+    const sim::SimDisk& disk = process.disk(number);
+    for (const std::string& path : disk.Files()) {
+      if (path.starts_with(directory) && sim::IsSegment(path)) segments += disk.Contents(path);
+    }
+  }
+  return segments;
 }
 
 }  // namespace
@@ -128,25 +131,27 @@ void StorageFaults::Note(NodeId node, size_t disk, const sim::Corruption& corrup
     CorruptReplica& corrupt = corrupt_[id];
     corrupt.node = node;
     corrupt.crashed_in = std::max(corrupt.crashed_in, crashed_in);
-    const auto is_undone = [&](const CorruptSegment& each) {
-      return Undoes(corruption, each.corruption);
-    };
-    if (HasWrongBytes(corruption) && std::erase_if(corrupt.segments, is_undone) == 0) {
-      corrupt.segments.push_back({disk, corruption});
-    }
+    if (HasWrongBytes(corruption)) corrupt.segments.push_back({disk, corruption});
   }
 }
 
-// Nobody needs to repair what lies below the log start offset.
 bool StorageFaults::IsStillIn(const log::Log& log, NodeId node, const CorruptSegment& segment) {
   const sim::Corruption& corruption = segment.corruption;
   sim::SimDisk& disk = cluster_.world().process(cluster_.NodeName(node.value())).disk(segment.disk);
   if (std::ranges::count(disk.Files(), corruption.path) == 0) return false;
   const size_t from = corruption.from() - std::min(corruption.from(), kMarginBytes);
-  const std::string bytes = corruption.after.substr(from, corruption.to() - from);
+  const std::string bytes = corruption.after.substr(from, corruption.to() + kMarginBytes - from);
   const std::string now = disk.Contents(corruption.path);
-  return from <= now.size() && now.compare(from, bytes.size(), bytes) == 0 &&
-         OffsetAfter(now, corruption.to()).value_or(log.end()) > log.start();
+  if (from > now.size() || now.compare(from, bytes.size(), bytes) != 0) return false;
+  // Nobody needs to repair what lies below the log start offset.
+  if (OffsetAfter(now, corruption.to()).value_or(log.end()) <= log.start()) return false;
+  // The bytes may be right after all: a lost write can bring intact ones back, a bit can flip
+  // twice, and a truncated batch can return in the leader epoch that its corruption had claimed.
+  const std::string directory = corruption.path.substr(0, corruption.path.rfind('/') + 1);
+  return std::ranges::none_of(cluster_.node_names(), [&](const std::string& name) {
+    return NodeNamed(name) != node &&
+           SegmentsIn(cluster_.world().process(name), directory).contains(bytes);
+  });
 }
 
 std::string StorageFaults::WhyUnhealed(const PartitionId& id, const CorruptReplica& corrupt) {
@@ -162,6 +167,7 @@ std::string StorageFaults::WhyUnhealed(const PartitionId& id, const CorruptRepli
     if (replica == nullptr || !replica->is_open()) return Concat("node ", member, " has no log");
     const log::Log& log = *replica->log();
     if (!log.damages().empty()) return Concat("node ", member, " has not repaired its log");
+    if (!replica->is_sure()) return Concat("node ", member, " has not verified its log end");
     if (member == corrupt.node) own = &log;
     committed = std::max(committed, replica->high_watermark());
   }
