@@ -221,7 +221,8 @@ std::optional<ReplicaPositions> PositionsOf(storage::StorageNode& node, const Pa
                           .leads = held->leading().value_or(kNoLeaderEpoch),
                           .end = held->log()->end(),
                           .durable = held->log()->durable(),
-                          .high_watermark = held->high_watermark()};
+                          .high_watermark = held->high_watermark(),
+                          .is_sure = held->is_sure()};
 }
 
 }  // namespace
