@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/log/log_fixture.h"
 #include "storage/log/memory_disk.h"
 
 namespace weir::log {
@@ -216,6 +217,33 @@ TEST_F(OpenFilesTest, ServesWhoReadsWhatIsRemovedWhileItIsOpen) {
   ASSERT_TRUE(Write(file, "read on"));
   Remove("f/file");
   EXPECT_EQ(Read(file), "read on");
+}
+
+// A log reads and writes several files at once, and must not wait for one while it holds another.
+TEST(OpenFiles, OneIsEnoughForALog) {
+  LogFixture t;
+  OpenFiles files(t.world, t.world, 1);
+  const host::Host plain = t.world.host();
+  const host::Host host{plain.clock, plain.strand, files, plain.network, plain.random, plain.work};
+  const auto open = [&] {
+    t.log.reset();
+    OpenLog(host, kFolder, {.roll = {.bytes = 16 << 10}}, &t.events,
+            [&](auto opened) { t.log = std::move(opened.value()); });
+    t.world.RunAll();
+  };
+  open();
+  const std::vector<std::string> values(500, "value");
+  for (const std::string& value : values) ASSERT_TRUE(t.Append(BatchOf(value)));
+  t.world.RunAll();
+  open();
+  const Bytes first = *t.Read(0, 1);
+  (*t.world.Find(std::string(kFolder) + "/00000000000000000000.log"))[first.size() - 1] ^= 1;
+  t.Scrub();
+  ASSERT_EQ(t.log->damages().size(), 1U);
+  EXPECT_TRUE(t.Repair([&](Offset, Offset) { return first; }));
+  EXPECT_EQ(t.Values(), values);
+  EXPECT_TRUE(t.Truncate(100));
+  t.Close();
 }
 
 }  // namespace

@@ -39,7 +39,10 @@ std::vector<std::string> Names() {
           log::SnapshotName(Offset(6)),
           std::string(log::kEpochCheckpointName),
           FileName{Offset(0), log::FileKind::kRecords, log::FileStage::kSwap}.ToString(),
-          FileName{Offset(4), log::FileKind::kRecords, log::FileStage::kDeleted}.ToString()};
+          FileName{Offset(4), log::FileKind::kRecords, log::FileStage::kDeleted}.ToString(),
+          log::IdentifiersName(Offset(0)),
+          log::IdentifiersName(Offset(4)),
+          FileName{Offset(0), log::FileKind::kIdentifiers, log::FileStage::kSwap}.ToString()};
 }
 
 host::Task<Result<void>> WriteFiles(host::Disk& disk, std::vector<std::string> files) {
@@ -67,7 +70,31 @@ void Run(log::MemoryWorld& world, Ignored& events, std::unique_ptr<log::Log>& op
   world.RunAll();
 }
 
-// A log that opened is one: it can be read whole, written to, closed, and opened again.
+// Stands for another replica, which has a batch for each offset but every fifth.
+host::Task<Result<Bytes>> Supply(const log::Log* log, Offset from, Offset to) {
+  CHECK_LT(from, to);
+  if (from.value() % 5 == 1) co_return Fail(Error::Kind::kCorrupt, "it is corrupt here too");
+  std::string batch = Batch(1).ToString();
+  records::Stamp(batch.data(), from, log->epochs().EpochAt(from).value_or(LeaderEpoch(0)));
+  co_return Bytes::FromString(std::move(batch));
+}
+
+// A repair keeps the log's offsets, and reports success only if nothing is left.
+void ScrubAndRepair(log::MemoryWorld& world, log::Log& log) {
+  const Offset end = log.end();
+  for (const log::ClosedSegment& closed : log.ClosedSegments()) {
+    log.Scrub(closed.base, size_t{1} << 20, [](const Result<log::Scrubbed>&) {});
+    world.RunAll();
+  }
+  std::optional<Result<void>> repaired;
+  log.Repair(std::bind_front(Supply, &log), [&](Result<void> done) { repaired = std::move(done); });
+  world.RunAll();
+  CHECK(repaired);
+  CHECK_EQ(repaired->has_value(), log.damages().empty());
+  CHECK_EQ(log.end(), end);
+}
+
+// A log that opened is one: it can be read whole, repaired, written to, closed, and opened again.
 void Open(std::vector<std::string> files) {
   log::MemoryWorld world;
   host::Spawn<Result<void>>(WriteFiles(world, std::move(files)),
@@ -78,6 +105,7 @@ void Open(std::vector<std::string> files) {
   Run(world, events, opened);
   if (!opened) return;
   opened->Read(opened->start(), opened->written(), size_t{1} << 20, [](Result<Bytes>) {});
+  ScrubAndRepair(world, *opened);
   auto appended = opened->AppendAsLeader(
       Batch(2), opened->epochs().latest().value_or(LeaderEpoch(0)), log::Origin::kClient, {});
   world.RunAll();

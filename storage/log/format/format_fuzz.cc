@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include "storage/log/format/epoch_checkpoint.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/format/names.h"
 #include "storage/log/format/offset_index.h"
 #include "storage/log/format/partition_metadata.h"
@@ -40,7 +41,17 @@ void FeedTexts(std::string_view bytes) {
   if (auto name = log::FileName::Parse(bytes)) CHECK_EQ(name->ToString(), bytes);
 }
 
+void FeedIdentifier(std::string_view bytes) {
+  const log::IdentifierCodec codec("t-0", Offset(7));
+  const auto identifier = codec.Decode(bytes, 0);
+  if (!identifier) return;
+  std::string again;
+  codec.Encode(*identifier, 0, &again);
+  CHECK(bytes.starts_with(again));
+}
+
 void Feed(std::string_view bytes) {
+  FeedIdentifier(bytes);
   FeedIndexes(bytes);
   FeedTexts(bytes);
 }
@@ -56,7 +67,10 @@ Target MakeTarget() {
     times.MaybeAdd(WallTime{1000 + i}, Offset(7 + i * 10));
     epochs.Assign(LeaderEpoch(i * 2), Offset(i * 100));
   }
-  return {.seeds = {offsets.Encode(19), times.Encode(19), log::EncodeEpochCheckpoint(epochs),
+  std::string slot;
+  log::IdentifierCodec("t-0", Offset(7))
+      .Encode({.base = Offset(7), .end = Offset(9), .size = 100}, 0, &slot);
+  return {.seeds = {slot, offsets.Encode(19), times.Encode(19), log::EncodeEpochCheckpoint(epochs),
                     log::EncodePartitionMetadata(*TopicId::Parse("AAAAAAAAAAAAAAAAAAAAAQ")),
                     log::RecordsName(Offset(42)), "00000000000000000042.timeindex.deleted"},
           .feed = Feed};

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "storage/log/format/epoch_checkpoint.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/format/names.h"
 #include "storage/log/format/offset_index.h"
 #include "storage/log/format/partition_metadata.h"
@@ -30,12 +31,13 @@ BatchHeader Batch(int64_t offset, int32_t count, int64_t timestamp_ms, int32_t s
 
 TEST(Names, AreKafkas) {
   EXPECT_EQ(TransactionIndexName(Offset(42)), "00000000000000000042.txnindex");
+  EXPECT_EQ(IdentifiersName(Offset(42)), "00000000000000000042.batchindex");
   EXPECT_EQ(RecordsName(Offset(42)), "00000000000000000042.log");
   EXPECT_EQ(TimeIndexName(Offset(42)), "00000000000000000042.timeindex");
   EXPECT_EQ((FileName{Offset(7), FileKind::kOffsetIndex, FileStage::kDeleted}.ToString()),
             "00000000000000000007.index.deleted");
-  for (auto kind :
-       {FileKind::kRecords, FileKind::kOffsetIndex, FileKind::kTimeIndex, FileKind::kProducers}) {
+  for (auto kind : {FileKind::kRecords, FileKind::kOffsetIndex, FileKind::kTimeIndex,
+                    FileKind::kProducers, FileKind::kIdentifiers}) {
     for (auto stage : {FileStage::kPlain, FileStage::kCleaned, FileStage::kMended, FileStage::kSwap,
                        FileStage::kDeleted}) {
       FileName name{Offset::Max(), kind, stage};
@@ -48,6 +50,42 @@ TEST(Names, AreKafkas) {
         "00000000000000000042.checkpoint", "99999999999999999999.log", "partition.metadata"}) {
     EXPECT_FALSE(FileName::Parse(other)) << other;
   }
+}
+
+std::string SlotOf(const Identifier& identifier) {
+  std::string slot;
+  IdentifierCodec("partitions/t-0", Offset(1000)).Encode(identifier, 3, &slot);
+  return slot;
+}
+
+const Identifier kIdentifier{.base = Offset(1010),
+                             .end = Offset(1015),
+                             .position = 4000,
+                             .size = 100,
+                             .epoch = LeaderEpoch(2),
+                             .checksum = 77,
+                             .is_synced = true};
+
+TEST(Identifier, IsDecodedOnlyWhereItWasWritten) {
+  const std::string slot = SlotOf(kIdentifier);
+  ASSERT_EQ(slot.size(), IdentifierCodec::kSlotBytes);
+  EXPECT_EQ(IdentifierCodec("partitions/t-0", Offset(1000)).Decode(slot, 3), kIdentifier);
+  EXPECT_EQ(IdentifierCodec("elsewhere/t-0.future", Offset(1000)).Decode(slot, 3), kIdentifier);
+  EXPECT_FALSE(IdentifierCodec("partitions/t-0", Offset(1000)).Decode(slot, 4));
+  EXPECT_FALSE(IdentifierCodec("partitions/t-0", Offset(1001)).Decode(slot, 3));
+  EXPECT_FALSE(IdentifierCodec("partitions/t-1", Offset(1000)).Decode(slot, 3));
+}
+
+TEST(Identifier, IsNotDecodedFromACorruptSlot) {
+  const IdentifierCodec codec("partitions/t-0", Offset(1000));
+  const std::string slot = SlotOf(kIdentifier);
+  for (size_t bit = 0; bit < 8 * slot.size(); ++bit) {
+    std::string flipped = slot;
+    flipped[bit / 8] = static_cast<char>(flipped[bit / 8] ^ (1 << (bit % 8)));
+    EXPECT_FALSE(codec.Decode(flipped, 3)) << bit;
+  }
+  EXPECT_FALSE(codec.Decode(std::string_view(slot).substr(0, slot.size() - 1), 3));
+  EXPECT_FALSE(codec.Decode(std::string(slot.size(), '\0'), 3));
 }
 
 TEST(OffsetIndex, LeadsToABatchAtOrBeforeTheOffset) {

@@ -5,10 +5,11 @@
 #include "storage/log/store/cutter.h"
 #include "storage/log/store/deleter.h"
 #include "storage/log/store/journal_replay.h"
-#include "storage/log/store/mender.h"
 #include "storage/log/store/parts_fixture.h"
+#include "storage/log/store/repair.h"
 #include "storage/log/store/replacer.h"
 #include "storage/log/store/retired_files.h"
+#include "storage/log/store/scrub.h"
 #include "storage/log/store/upkeep.h"
 
 namespace weir::log {
@@ -126,18 +127,36 @@ TEST_F(Changing, AReplacementThatDoesNotFitIsGoneAndHarmsNothing) {
   EXPECT_TRUE(events.failed.empty());
 }
 
-TEST_F(Changing, MendingWritesOverWhatIsDamaged) {
+TEST_F(Changing, AReplacementWithoutSpaceForItsIdentifiersSaysSoAndHarmsNothing) {
   Begin();
-  DamageSearch search(*log, ground->files, ground->point);
   Replacer replacer(*log, ground->files, ground->point, ground->retired);
-  Mender mender(*log, ground->files, ground->point, search, replacer);
+  PutFile(CleanedName(Offset(0)), RecordsFrom(1, 1));
+  world.capacity = world.TotalSize();
+  auto replaced = Run(replacer.Replace({Offset(0)}, {.path = log->Path(CleanedName(Offset(0)))}));
+  EXPECT_EQ(replaced.error().kind, Error::Kind::kFull);
+  EXPECT_EQ(File(CleanedName(Offset(0))), nullptr);
+  EXPECT_EQ(*File(RecordsName(Offset(0))), RecordsFrom(0, 3));
+  EXPECT_TRUE(events.failed.empty());
+}
+
+host::Task<Result<Bytes>> Supply(std::string batches, Offset /*from*/, Offset /*to*/) {
+  co_return Bytes::FromString(std::move(batches));
+}
+
+TEST_F(Changing, ARepairTakesOnlyBatchesThatFit) {
+  Begin();
+  Appender appender(*log, ground->files, ground->syncer, ground->point, 0);
+  Replacer replacer(*log, ground->files, ground->point, ground->retired);
+  Scrub scrub(log.get(), &ground->files, &ground->point);
+  Repair repair({log.get(), &ground->files, &ground->point, &appender, &replacer});
   std::string& file = *File(RecordsName(Offset(3)));
   file[file.find(ValueAt(4))] ^= 1;
-  ASSERT_TRUE(Run(search.Scrub(Offset(3), 1 << 20)));
-  ASSERT_TRUE(*Run(mender.Diagnose()));
-  auto wrong = Run(mender.Mend(Bytes::FromString(RecordsFrom(5, 1))));
-  EXPECT_EQ(wrong.error().kind, Error::Kind::kInvalid);
-  Await(mender.Mend(Bytes::FromString(RecordsFrom(4, 1))));
+  ASSERT_TRUE(Run(scrub.Run(Offset(3), 1 << 20)));
+  EXPECT_FALSE(Run(repair.Run(std::bind_front(Supply, RecordsFrom(5, 1)))));
+  ASSERT_EQ(log->damages.all().size(), 1U);
+  EXPECT_EQ(log->damages.all().front().from, Offset(4));
+  EXPECT_EQ(log->damages.all().front().to, Offset(5));
+  Await(repair.Run(std::bind_front(Supply, RecordsFrom(4, 1))));
   EXPECT_TRUE(log->damages.empty());
   EXPECT_EQ(*File(RecordsName(Offset(3))), RecordsFrom(3, 3));
 }
@@ -162,6 +181,11 @@ TEST_F(Changing, AnEmptiedLogBeginsWhereItWasTold) {
   const Recovered again = AfterCrash();
   EXPECT_EQ(again.start, Offset(100));
   EXPECT_EQ(again.end, Offset(100));
+}
+
+host::Task<Result<Bytes>> CopyIn(journal::Journal* journal, journal::Extent extent) {
+  co_return co_await host::Await<Result<Bytes>>(
+      [&](auto done) { journal->Read(extent, std::move(done)); });
 }
 
 TEST_F(Changing, WhatTheJournalHasComesBackBehindTheFiles) {
@@ -189,7 +213,8 @@ TEST_F(Changing, WhatTheJournalHasComesBackBehindTheFiles) {
   open();
 
   Appender appender(*log, ground->files, ground->syncer, ground->point, 0);
-  JournalReplay replay(*log, ground->syncer, ground->point, appender, {OffsetGaps(), {}});
+  JournalReplay replay(*log, ground->syncer, ground->point, appender,
+                       {journal->TailOf(id), std::bind_front(CopyIn, journal.get())});
   Await(replay.Run({journal.get(), id}));
   EXPECT_EQ(log->ends.end, Offset(10));
   EXPECT_EQ(*File(RecordsName(Offset(6))), RecordsFrom(6, 4));

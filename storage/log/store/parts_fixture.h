@@ -13,6 +13,7 @@
 
 #include "storage/log/admission.h"
 #include "storage/log/files.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/log_fixture.h"
 #include "storage/log/store/log_state.h"
 
@@ -43,11 +44,16 @@ class PartsFixture : public ::testing::Test {
   void AddSegment(int64_t base, int count) {
     auto segment = std::make_shared<Segment>(Offset(base));
     const std::string records = RecordsFrom(base, count);
+    const IdentifierCodec codec(kFolder, Offset(base));
+    std::string slots;
     records::BatchRun run(Bytes::FromString(records));
     while (auto batch = *run.Next()) {
+      codec.Encode(Identifier::Of(batch->header, segment->bytes()),
+                   slots.size() / IdentifierCodec::kSlotBytes, &slots);
       segment->file.fold.Add(batch->header, options.index_interval_bytes, segment->indexes.get());
     }
     PutFile(RecordsName(Offset(base)), records);
+    PutFile(IdentifiersName(Offset(base)), slots);
     recovered.segments.push_back(std::move(segment));
     recovered.end = Offset(base + count);
     recovered.epochs.Assign(LeaderEpoch(1), Offset(base));

@@ -2,9 +2,9 @@
 // The parts that read: by offset, by time, and to find what is damaged.
 #include <gtest/gtest.h>
 
-#include "storage/log/store/damage_search.h"
 #include "storage/log/store/log_reader.h"
 #include "storage/log/store/parts_fixture.h"
+#include "storage/log/store/scrub.h"
 #include "storage/log/store/time_search.h"
 
 namespace weir::log {
@@ -61,7 +61,7 @@ TEST_F(LogReaderTest, ServesWhatStandsBeforeDamageAndSaysWhatItIs) {
   EXPECT_TRUE(log->damages.empty());
   EXPECT_EQ(Read(3, 10).error().kind, Error::Kind::kCorrupt);
   ASSERT_EQ(log->damages.all().size(), 1U);
-  EXPECT_EQ(log->damages.first().from, Offset(3));
+  EXPECT_EQ(log->damages.all().front().from, Offset(3));
 }
 
 TEST_F(LogReaderTest, BelievesNothingThatWasReadAcrossACut) {
@@ -107,39 +107,47 @@ TEST_F(Reading, FindsTheFirstRecordOfATime) {
   EXPECT_EQ(find(1300, 6), -1);
 }
 
-class DamageSearchTest : public Reading {
+class ScrubTest : public Reading {
  protected:
+  // The recovery point is at offset 6.
   void Begin() {
     Reading::Begin();
     syncer = std::make_unique<Syncer>(*log, *files);
     point = std::make_unique<RecoveryPoint>(*log, *files, *syncer, recovered);
-    search = std::make_unique<DamageSearch>(*log, *files, *point);
+    scrub = std::make_unique<Scrub>(log.get(), files.get(), point.get());
+    Checkpoint checkpoint = point->CheckpointOf(Offset(6));
+    checkpoint.files.pop_back();
+    Await(point->Write(std::move(checkpoint), RecoveryPoint::Names::kSynced));
   }
   std::unique_ptr<Syncer> syncer;
   std::unique_ptr<RecoveryPoint> point;
-  std::unique_ptr<DamageSearch> search;
+  std::unique_ptr<Scrub> scrub;
 };
 
-TEST_F(DamageSearchTest, LooksAtWhatIsClosedAndFindsRot) {
+TEST_F(ScrubTest, StopsAtTheRecoveryPoint) {
   Begin();
-  EXPECT_EQ(Run(search->Scrub(Offset(0), 1 << 20))->next, Offset(6));
-  EXPECT_EQ(Run(search->Scrub(Offset(6), 1 << 20))->next, Offset(6)) << "it is still written";
-  Rot(0, 2);
-  auto scrubbed = Run(search->Scrub(Offset(0), 1 << 20));
-  ASSERT_TRUE(scrubbed && scrubbed->damage);
-  EXPECT_EQ(scrubbed->damage->from, Offset(2));
+  EXPECT_EQ(Run(scrub->Run(Offset(0), 1 << 20))->next, Offset(6));
+  EXPECT_EQ(Run(scrub->Run(Offset(6), 1 << 20))->next, Offset(6)) << "it is still written";
+  EXPECT_TRUE(log->damages.empty());
 }
 
-TEST_F(DamageSearchTest, SaysFromWhichBatchToWhich) {
+TEST_F(ScrubTest, SaysFromWhichBatchToWhich) {
   Begin();
   Rot(0, 2);
-  ASSERT_TRUE(Run(search->Scrub(Offset(0), 1 << 20)));
-  auto damage = Run(search->Diagnose());
-  ASSERT_TRUE(damage && *damage);
-  EXPECT_EQ((*damage)->from, Offset(2));
-  EXPECT_EQ((*damage)->to, Offset(3));
-  EXPECT_EQ((*damage)->position, RecordsFrom(0, 2).size());
-  EXPECT_EQ((*damage)->bytes, RecordsFrom(2, 1).size());
+  auto scrubbed = Run(scrub->Run(Offset(0), 1 << 20));
+  ASSERT_TRUE(scrubbed && scrubbed->damage);
+  EXPECT_EQ(scrubbed->damage->from, Offset(2));
+  EXPECT_EQ(scrubbed->damage->to, Offset(3));
+  EXPECT_EQ(scrubbed->damage->position, RecordsFrom(0, 2).size());
+}
+
+TEST_F(ScrubTest, IdentifiesAClosedSegmentOfAnEarlierVersion) {
+  Begin();
+  const std::string name = IdentifiersName(Offset(0));
+  Await(RemovePath(world, log->Path(name)));
+  ASSERT_TRUE(Run(scrub->Run(Offset(0), 1 << 20)));
+  ASSERT_NE(File(name), nullptr);
+  EXPECT_EQ(File(name)->size(), 6 * IdentifierCodec::kSlotBytes);
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 
 #include <initializer_list>
 
-#include "storage/log/store/damages.h"
+#include "storage/log/damages.h"
 
 namespace weir::log {
 namespace {
@@ -19,9 +19,7 @@ Segments Ten(bool has_active = true) {
   return Segments(std::move(all), has_active);
 }
 
-Damage DamageOf(int64_t from, int64_t to, uint64_t position = 0, uint64_t bytes = 0) {
-  return {"a file", position, bytes, Offset(from), Offset(to), "rot"};
-}
+Damage DamageOf(int64_t from, int64_t to) { return {"a file", 0, Offset(from), Offset(to), "rot"}; }
 
 TEST(Segments, TellWhichHoldsAnOffset) {
   const Segments segments = Ten();
@@ -61,32 +59,33 @@ TEST(Damages, AreKnownOnce) {
   EXPECT_TRUE(damages.Add(DamageOf(10, 20)));
   EXPECT_FALSE(damages.Add(DamageOf(12, 20)));
   EXPECT_TRUE(damages.Add(DamageOf(5, 12)));
-  EXPECT_EQ(damages.all().size(), 2U);
+  EXPECT_EQ(damages.all(), std::vector({DamageOf(5, 20)}));
+}
+
+TEST(Damages, AreJoinedWhereTheyTouch) {
+  Damages damages;
+  for (const int64_t from : {50, 10, 30}) damages.Add(DamageOf(from, from + 10));
+  EXPECT_TRUE(damages.Add(DamageOf(20, 30)));
+  EXPECT_EQ(damages.all(), std::vector({DamageOf(10, 40), DamageOf(50, 60)}));
 }
 
 TEST(Damages, KeepNobodyFromWhatIsWhole) {
-  Damages damages({DamageOf(10, 20)});
-  EXPECT_TRUE(damages.JudgeWhole(Offset(0), Offset(10)));
-  EXPECT_TRUE(damages.JudgeWhole(Offset(20), Offset(30)));
-  EXPECT_FALSE(damages.JudgeWhole(Offset(19), Offset(20)));
-  EXPECT_TRUE(damages.JudgeReadable(Offset(15))) << "nobody knows how far it goes";
+  Damages damages;
+  damages.Add(DamageOf(10, 20));
+  EXPECT_EQ(damages.Find(Offset(0), Offset(10)), nullptr);
+  EXPECT_EQ(damages.Find(Offset(20), Offset(30)), nullptr);
+  EXPECT_EQ(damages.Find(Offset(15), Offset(15)), nullptr);
+  EXPECT_NE(damages.Find(Offset(19), Offset(20)), nullptr);
 }
 
-TEST(Damages, EndWhereTheLogEndsAndBeginWhereItBegins) {
-  Damages damages({DamageOf(10, 20, 100, 50), DamageOf(30, 40, 300, 50)});
-  damages.CutTo(Offset(30));
-  ASSERT_EQ(damages.all().size(), 1U);
-  damages.DropBefore(Offset(15));
-  EXPECT_EQ(damages.first(), DamageOf(15, 20, 100, 0)) << "how many bytes that is, nobody knows";
-  damages.DropBefore(Offset(20));
-  EXPECT_TRUE(damages.empty());
-}
-
-TEST(Damages, AreMendedFromTheirFront) {
-  Damages damages({DamageOf(10, 20, 100, 50)});
-  damages.Mended(damages.first(), 20, Offset(14));
-  EXPECT_EQ(damages.first(), DamageOf(14, 20, 120, 30));
-  damages.Mended(damages.first(), 30, Offset(20));
+TEST(Damages, LoseExactlyTheOffsetsThatAreRemoved) {
+  Damages damages;
+  for (const int64_t from : {10, 30}) damages.Add(DamageOf(from, from + 10));
+  damages.Remove(Offset(30), Offset::Max());
+  damages.Remove(Offset(0), Offset(12));
+  damages.Remove(Offset(14), Offset(16));
+  EXPECT_EQ(damages.all(), std::vector({DamageOf(12, 14), DamageOf(16, 20)}));
+  damages.Remove(Offset(0), Offset(20));
   EXPECT_TRUE(damages.empty());
 }
 

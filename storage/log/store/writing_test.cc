@@ -34,10 +34,18 @@ TEST_F(SegmentFilesTest, OpenAFileAnewThatWasReplaced) {
   AddSegment(3, 3);
   Start();
   SegmentFiles files(*log);
-  auto first = Run(files.Reader(log->segments.front()));
-  EXPECT_EQ(*Run(files.Reader(log->segments.front())), *first);
+  const auto is_intact = [&] {
+    auto scan = Run(files.Scan(log->segments.front(), {}));
+    bool is_all_intact = true;
+    Await(scan->ForEach([&](const auto& batch) { return is_all_intact = batch.is_intact(); }));
+    return is_all_intact;
+  };
+  EXPECT_TRUE(is_intact());
+  PutFile("other", RecordsFrom(1, 3));
+  Await(RenamePath(world, log->Path("other"), log->RecordsPath(Offset(0))));
+  EXPECT_TRUE(is_intact()) << "it is still open";
   files.Forget(log->segments.front());
-  EXPECT_NE(*Run(files.Reader(log->segments.front())), *first);
+  EXPECT_FALSE(is_intact());
 }
 
 class SyncerTest : public PartsFixture {
@@ -160,7 +168,7 @@ TEST_F(AppenderTest, WritesTogetherWhatComesMeanwhile) {
   EXPECT_EQ(log->ends.written, Offset(2));
   world.RunAll();
   EXPECT_EQ(events.written, std::vector<int64_t>({3, 22}));
-  EXPECT_EQ(world.writes - before, 3) << "the tail index is written once";
+  EXPECT_EQ(world.writes - before, 3) << "only the first identifier is written at once";
   EXPECT_EQ(*File(RecordsName(Offset(0))), RecordsFrom(0, 22));
 }
 
