@@ -27,9 +27,11 @@ host::Task<Result<void>> Replacer::Replace(std::vector<Offset> bases, Replacemen
   if (log_.turns.IsOver()) co_return log_.Over();
   Turns::Busy busy(log_.turns, Work::kArrange);
   std::string path = fresh.path;
-  auto swapped = co_await Swap(std::move(bases), std::move(fresh));
+  bool has_begun = false;
+  auto swapped = co_await Swap(std::move(bases), std::move(fresh), &has_begun);
   // What is wrong with the file is no fault of the disk: the log stays as it was.
   const bool is_refused = !swapped && (swapped.error().kind == Error::Kind::kCorrupt ||
+                                       (swapped.error().kind == Error::Kind::kFull && !has_begun) ||
                                        swapped.error().kind == Error::Kind::kInvalid ||
                                        swapped.error().kind == Error::Kind::kUnavailable);
   if (is_refused) {
@@ -63,7 +65,8 @@ Result<size_t> Replacer::FindReplaceable(const std::vector<Offset>& bases,
   return *found;
 }
 
-host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement fresh) {
+host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement fresh,
+                                        bool* has_begun) {
   auto found = FindReplaceable(bases, fresh);
   if (!found) co_return std::unexpected(found.error());
   const Offset base = bases.front();
@@ -71,6 +74,7 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   std::vector<Offset> aborts;
   auto segment = co_await ReadFresh(fresh, base, end, &aborts);
   if (!segment) co_return std::unexpected(segment.error());
+  *has_begun = true;
   const size_t count = bases.size();
   const bool is_repair = fresh.repaired != nullptr;
   if (is_repair) CO_RETURN_IF_ERROR(co_await TakeEpochs(fresh.epochs));
@@ -189,10 +193,7 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
   auto identified = co_await WriteIdentifiers(&log_.host.disk, &scan, identifiers, codec, add);
   if (!identified) {
     CO_RETURN_IF_ERROR(co_await RemovePath(log_.host.disk, identifiers));
-    // Nothing has changed yet, so a lack of space is no failure of the log.
-    Error error = identified.error();
-    if (error.kind == Error::Kind::kFull) error.kind = Error::Kind::kUnavailable;
-    co_return std::unexpected(std::move(error));
+    co_return std::unexpected(identified.error());
   }
   log_.may_have_gaps |= fold.end < end;
   fold.Finish(*segment->indexes);

@@ -38,7 +38,8 @@ class Replacer {
   host::Task<Result<void>> Replace(std::vector<Offset> bases, Replacement fresh);
 
  private:
-  host::Task<Result<void>> Swap(std::vector<Offset> bases, Replacement fresh);
+  // Sets `has_begun` before it changes any of the log's own files.
+  host::Task<Result<void>> Swap(std::vector<Offset> bases, Replacement fresh, bool* has_begun);
   Result<size_t> FindReplaceable(const std::vector<Offset>& bases, const Replacement& fresh) const;
   host::Task<Result<void>> TakePlace(std::vector<Offset> bases, SegmentPointer segment,
                                      std::string path);
