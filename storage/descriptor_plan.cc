@@ -29,7 +29,7 @@ constexpr size_t kUnplannedOneIn = 8;
 constexpr size_t kLogFilesMin = 2;
 // In each data directory. With fewer, logs spend their time opening and closing them.
 constexpr size_t kLogFilesAmple = 256;
-// Its active segment, and one that is being read.
+// Its active segment, and one that is read. A reader takes more, but those close without a sync.
 constexpr size_t kLogFilesPerReplica = 2;
 constexpr size_t kClientsMin = 64;
 

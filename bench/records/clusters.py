@@ -155,7 +155,8 @@ class Brokers(abc.ABC):
     def evict(self, topic: str) -> None:
         """Drops the topic's clean pages from the page cache."""
         for path in self.paths_of(topic):
-            for file in path.glob("*.log") if path.is_dir() else [path]:
+            files = [*path.glob("*.log"), *path.glob("*.batchindex")] if path.is_dir() else [path]
+            for file in files:
                 with open(file, "rb") as segment:
                     os.posix_fadvise(segment.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 

@@ -125,7 +125,8 @@ class Disks : public testing::TestWithParam<uint64_t> {
     }
     return std::nullopt;
   }
-  // Its folder says that it holds another topic's records; the second time, that it does not.
+  // Its folder says that it holds another topic's records; the second time, that it does not. An
+  // intact checkpoint would overrule that.
   void Misname(int node, const PartitionId& id) {
     sim::SimDisk& disk = process(node).disk(kSecond);
     const std::string file = MetadataOf(id);
@@ -133,6 +134,7 @@ class Disks : public testing::TestWithParam<uint64_t> {
     size_t letter = text.rfind(' ') + 1;
     while (!std::isalpha(static_cast<unsigned char>(text[letter]))) ++letter;
     disk.CorruptByte(file, letter);
+    disk.CorruptByte(file.substr(0, file.rfind('/')) + "/weir-checkpoint", 0);
   }
   bool ElectUncleanly(const PartitionId& id) {
     admin::v1::ElectLeadersRequest request;

@@ -360,7 +360,9 @@ TEST_F(Addition, ALogWithACorruptTailGetsItsRecordsBack) {
   std::string said;
   ASSERT_TRUE(cluster.Start(&said)) << said;
   ExpectOpensWhole(cluster, "v21", "corrupt-tail.jsonl", false);
-  ExpectEventually(cluster, R"(! ls "$WEIR_FOLDER"/node-1/partitions/*/weir-corrupt-tail)");
+  // A log removes the marker when it opens with a checkpoint that has taken over.
+  ExpectEventually(cluster, R"(weir dev restart --dir "$WEIR_FOLDER" node-1 &&
+                               ! ls "$WEIR_FOLDER"/node-1/partitions/*/weir-corrupt-tail)");
 }
 
 TEST_F(Addition, ASnapshotRecognizesTheRetryOfAnEvictedProducer) {

@@ -342,7 +342,7 @@ read_all > "$out/stopped.jsonl"
 "$fixture" "$WEIR_BOOTSTRAP" schemas > "$out/stopped-schemas.jsonl"
 expect_rebalance
 weir dev stop --dir "$WEIR_FOLDER" 2> /dev/null
-for name in '*.txnindex' weir-offset-gaps '*.index.cleaned'; do
+for name in '*.txnindex' '*.batchindex'; do
   [ -n "$(find "$WEIR_FOLDER" -name "$name")" ] || { echo "no log has $name" >&2; exit 1; }
 done
 pack stopped
