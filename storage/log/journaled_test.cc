@@ -232,13 +232,26 @@ TEST_F(JournalBypassTest, ReturnsToTheJournalUnderASteadyTrickle) {
 TEST_F(JournalBypassTest, KeepsWhatFollowsACorruptBatchThatTheJournalLacks) {
   Append(large_);
   Append(large_);
+  // The journal's next frame has their identifiers.
+  Append({"b"});
   t_.Crash();
   (*Segment())[BatchOf("a").size() + 500] ^= 1;
   Open();
-  EXPECT_EQ(t_.log->end(), Offset(3));
+  EXPECT_EQ(t_.log->end(), Offset(4));
   ASSERT_EQ(t_.log->damages().size(), 1u);
   EXPECT_EQ(t_.log->damages()[0].from, Offset(1));
   EXPECT_EQ(t_.log->damages()[0].to, Offset(2));
+  EXPECT_TRUE(t_.Read(2, 4));
+}
+
+TEST_F(JournalBypassTest, DoubtsItsEndAtACorruptBatchThatNoFrameIdentifiesYet) {
+  Append(large_);
+  Append(large_);
+  t_.Crash();
+  (*Segment())[BatchOf("a").size() + 500] ^= 1;
+  Open();
+  EXPECT_EQ(t_.Values(), Values{"a"});
+  EXPECT_TRUE(t_.log->is_end_unverified());
 }
 
 TEST_F(JournalBypassTest, SavesTheEpochsOfACorruptSegmentBeforeItSkipsLostRecords) {

@@ -58,6 +58,9 @@ class TransactionalLog : public testing::Test, public LogFixture {
   // That of producer 1's abort rots, and is found so by recovery.
   Bytes LoseAMarker() {
     const Bytes marker = Read(3, 4).value();
+    // Without a journal, only this recovery records that the batches are durable.
+    Crash();
+    Open();
     Crash();
     std::string& file = *world.Find(std::string(kFolder) + "/" + RecordsName(Offset(0)));
     file[file.find(marker.view()) + marker.size() - 2] ^= 1;
@@ -208,6 +211,8 @@ TEST_F(TransactionalLog, FindsAnAbortWhoseRecordsARepairBringsBack) {
   world.RunAll();
   EXPECT_EQ(AbortedIn(0, 8), Firsts{0});
   (*world.Find(PathOf(RecordsName(Offset(0)))))[first_bytes - 2] ^= 1;
+  // Without its identifier, the corrupt range includes the gap behind the batch.
+  world.Find(PathOf(IdentifiersName(Offset(0))))->front() ^= 1;
   Scrub();
   ASSERT_TRUE(Repair([&](Offset, Offset) { return lost; }));
   EXPECT_EQ(StableAt(8), 0);
