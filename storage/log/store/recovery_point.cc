@@ -273,9 +273,12 @@ host::Task<Result<void>> RecoveryPoint::Write(Checkpoint checkpoint, Names names
   if (wrote) wrote = co_await RenamePath(disk, path + ".new", path);
   if (wrote && names == Names::kSynced) wrote = co_await SyncFolderNames(disk, log_.folder);
   if (wrote) {
+    // A log that is trimmed all the time must still get a new recovery point.
+    if (!checkpoint_ || checkpoint.end > lagging_end_.value_or(checkpoint_->end)) {
+      checkpointed_at_ = log_.host.clock.Now();
+    }
     checkpoint_ = std::move(checkpoint);
     lagging_end_.reset();
-    checkpointed_at_ = log_.host.clock.Now();
   }
   co_return wrote;
 }
