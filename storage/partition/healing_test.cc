@@ -94,6 +94,8 @@ TEST_F(Healing, ALeaderIsMendedWhereTheDamageBeginsBelowTheLogStart) {
                                           [](const auto& done) { EXPECT_TRUE(done); });
   cluster.world().RunFor(seconds(5));
   Flip(1, 16);
+  EXPECT_TRUE(cluster.Fetched(1, 2)) << "the identifiers lead past the deleted batch";
+  for (const uint64_t at : {200, 300}) Flip(1, at);
   ASSERT_FALSE(cluster.Fetched(1, 2));
   ASSERT_TRUE(IsMended(1));
   EXPECT_TRUE(cluster.Fetched(1, 2));
@@ -146,22 +148,35 @@ TEST_F(Healing, TheLastReplicaRefusesWhatIsDamagedAndServesTheRest) {
 // Node 1 restarts as the only member of the ISR, and its last batch is corrupt.
 class CorruptEnd : public Healing {
  protected:
-  void Restart(bool is_replicated) {
+  void AppendLastAndKillAll(bool is_replicated) {
     if (is_replicated) ASSERT_TRUE(cluster.Appended(1, "last", -1));
     cluster.process(2).Kill();
     cluster.process(3).Kill();
     if (!is_replicated) cluster.Append(1, "last", -1);
     cluster.world().RunFor(milliseconds(500));
     const auto closed = cluster.node(1).partition.log()->ClosedSegments();
-    const std::string path = "partition/" + log::RecordsName(closed.back().end);
+    path_ = "partition/" + log::RecordsName(closed.back().end);
     for (const int id : {2, 3}) cluster.Fence(id);
     cluster.Kill(1);
+  }
+  void CorruptAndStart() {
     auto& disk = cluster.process(1).disk();
-    disk.CorruptByte(path, disk.Contents(path).size() - 2);
+    disk.CorruptByte(path_, disk.Contents(path_).size() - 2);
     cluster.Start(1);
     cluster.world().RunFor(seconds(1));
+  }
+  void Restart(bool is_replicated) {
+    AppendLastAndKillAll(is_replicated);
+    // These logs have no journal, so it takes a recovery to record that the batch is durable.
+    cluster.Start(1);
+    cluster.world().RunFor(seconds(1));
+    cluster.Kill(1);
+    CorruptAndStart();
     ASSERT_EQ(DamagesOf(1).size(), 1U);
   }
+
+ private:
+  std::string path_;
 };
 
 TEST_F(CorruptEnd, StaysUntilAReplicaThatLacksItIsElected) {
@@ -189,8 +204,20 @@ TEST_F(CorruptEnd, IsRepairedIfAFollowerHasIt) {
   EXPECT_EQ(PartitionCluster::ValuesOf(Bytes::FromString(cluster.LogOf(1))).back(), "last");
 }
 
-// Recovery takes the log end offset from a batch inside the last record.
-TEST_F(Healing, AFollowerTruncatesACorruptRangeThatEndsWithinABatchOfItsLeader) {
+TEST_F(CorruptEnd, ThatIsNotKnownToBeDurableComesBackFromAnEligibleReplica) {
+  AppendLastAndKillAll(/*is_replicated=*/true);
+  cluster.Change([](PartitionState& state) { state.assignment.eligible_leaders = {NodeId(2)}; });
+  CorruptAndStart();
+  ASSERT_EQ(cluster.LogOf(1), whole);
+  EXPECT_FALSE(cluster.Appended(1, "early", 1));
+  for (const int id : {2, 3}) cluster.Start(id);
+  ASSERT_TRUE(cluster.Settle());
+  for (const int id : {1, 2, 3}) {
+    EXPECT_EQ(PartitionCluster::ValuesOf(Bytes::FromString(cluster.LogOf(id))).back(), "last");
+  }
+}
+
+TEST_F(Healing, ABatchInsideACorruptRecordOfAFollowerIsNotBelieved) {
   std::string inner = PartitionCluster::BatchOf("inner").ToString();
   records::Stamp(inner.data(), Offset(kRecords + 3), cluster.record().leader_epoch);
   ASSERT_TRUE(cluster.Appended(1, inner, -1));
