@@ -301,16 +301,16 @@ TEST(Journal, WritesTheClosingFrameThatACrashPrevented) {
   EXPECT_EQ(FramesAfter(t, kIdle), 1u);
 }
 
-TEST(Journal, WritesAnIdentifierOnlyWithAFrameThatIsDueAnyway) {
+TEST(Journal, WritesAnIdentifierWithTheNextFrameOrAfterAShortDelay) {
   for (const std::string way : {"append", "idle", "forget", "close"}) {
     JournalFixture t;
     t.Open();
     Logs logs(t, 2);
     logs[0].stream().AppendIdentifier(Offset(3), Offset(9), LeaderEpoch(2), 1 << 20);
-    EXPECT_EQ(FramesAfter(t, kIdle / 2), 0u);
+    EXPECT_EQ(FramesAfter(t, kIdle / 40), 0u);
     if (way == "append") logs[1].Append("a");
     if (way == "idle") {
-      EXPECT_EQ(FramesAfter(t, kIdle / 2), 1u);
+      EXPECT_EQ(FramesAfter(t, kIdle / 40), 1u);
       EXPECT_EQ(FramesAfter(t, kIdle), 0u);
     }
     if (way == "forget") t.journal->Forget(PartitionOf(7), [](Result<void>) {});

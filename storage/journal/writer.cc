@@ -13,6 +13,8 @@ namespace weir::journal {
 namespace {
 
 constexpr Duration kIdleTime = std::chrono::seconds(1);
+// Until its identifier is durable, a corrupt batch that bypassed the journal looks like a torn one.
+constexpr Duration kIdentifierDelay = std::chrono::milliseconds(50);
 
 // A ring that is full must still take a frame without records, to say what is needed no more.
 constexpr uint64_t kFreeingBlocks = 1;
@@ -65,7 +67,6 @@ void Writer::OnIdleTimer() {
   is_timer_set_ = false;
   if (host_.clock.Now() < idle_at_) return SetIdleTimer();
   is_idle_ = true;
-  due_ = newest_;
   Retry();
 }
 
@@ -128,9 +129,14 @@ Ticket Writer::Tell(RecordHead head, Pieces batches) {
   }
   if (head.kind != RecordKind::kIdentifier) {
     due_ = ticket;
-  } else if (!is_timer_set_) {
-    idle_at_ = host_.clock.Now() + kIdleTime;
-    SetIdleTimer();
+  } else if (!std::exchange(awaits_identifiers_, true)) {
+    host_.strand.RunAt(host_.clock.Now() + kIdentifierDelay, [weak = weak_from_this()] {
+      const auto self = weak.lock();
+      if (!self || self->abandoned_) return;
+      self->awaits_identifiers_ = false;
+      self->due_ = self->newest_;
+      self->Retry();
+    });
   }
   if (!failed_ && !abandoned_) told_.push_back({head, ticket, std::move(batches)});
   Start();

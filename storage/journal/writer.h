@@ -164,6 +164,8 @@ class Writer : public std::enable_shared_from_this<Writer> {
   Instant idle_at_;
   bool is_timer_set_ = false;
   bool is_idle_ = false;
+  // A timer will make the waiting identifiers due.
+  bool awaits_identifiers_ = false;
   uint64_t frames_ = 0;
   telemetry::Histogram writes_;
   uint64_t written_bytes_ = 0;
