@@ -6,6 +6,16 @@
 #include <algorithm>
 
 namespace weir::log {
+namespace {
+
+// If a segment went on behind lost offsets, a read would take them for a gap.
+bool HasActiveSegment(const Recovered& recovered) {
+  if (recovered.segments.empty()) return false;
+  const Segment& last = *recovered.segments.back();
+  return last.bytes() > 0 && recovered.damages.Find(last.end(), recovered.end) == nullptr;
+}
+
+}  // namespace
 
 LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_options,
                    LogEvents* its_events, const Recovered& recovered)
@@ -13,8 +23,7 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       folder(std::move(its_folder)),
       options(std::move(its_options)),
       events(its_events),
-      segments(recovered.segments,
-               !recovered.segments.empty() && recovered.segments.back()->bytes() > 0),
+      segments(recovered.segments, HasActiveSegment(recovered)),
       damages(recovered.damages),
       folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions},
       transaction_indexes(recovered.transaction_indexes),
