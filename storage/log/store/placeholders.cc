@@ -8,18 +8,18 @@
 namespace weir::log {
 namespace {
 
-// Returns null if every corrupt range begins in a segment.
+// Returns null if every corrupt offset is in a segment.
 SegmentPointer NextPlaceholder(const LogState& log) {
   const Segments& segments = log.segments;
   for (const Damage& damage : log.damages.all()) {
-    const auto holds = [&](const SegmentPointer& segment) {
-      return segment->base() == damage.from ||
-             (segment->base() < damage.from && damage.from < segment->end());
-    };
-    if (std::ranges::any_of(segments.all(), holds)) continue;
-    const SegmentPointer next = segments.After(damage.from);
+    Offset from = damage.from;
+    for (const SegmentPointer& segment : segments.all()) {
+      if (segment->base() <= from) from = std::max({from, segment->end(), segment->base() + 1});
+    }
+    if (from >= damage.to) continue;
+    const SegmentPointer next = segments.After(from);
     const Offset end = next ? std::min(damage.to, next->base()) : damage.to;
-    auto placeholder = std::make_shared<Segment>(damage.from);
+    auto placeholder = std::make_shared<Segment>(from);
     placeholder->created = placeholder->file.written_at = log.host.clock.WallNow();
     SegmentFold& fold = placeholder->file.fold;
     AssumeTimestamp(fold, end, placeholder->created);
