@@ -77,6 +77,7 @@ void Tidying::Sort(const std::vector<std::string>& names) {
   }
   for (const FileName& name : names_) {
     if (name != FileName{name.offset, FileKind::kIdentifiers}) continue;
+    found_.has_identifiers = true;
     if (found_.bases.insert(name.offset).second) found_.without_records.insert(name.offset);
   }
 }

@@ -23,6 +23,7 @@ struct Folder {
   bool has_checkpoint_file = false;
   bool has_epochs = false;
   bool has_metadata = false;
+  bool has_identifiers = false;
   // Earlier versions keep these two facts of the checkpoint as empty files.
   bool has_gaps_marker = false;
   bool has_corrupt_tail_marker = false;

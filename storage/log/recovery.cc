@@ -289,15 +289,16 @@ host::Task<Result<void>> Recovery::Refold(SegmentPointer segment, bool is_short)
 
 // What lies between may be compacted away, or lost.
 Result<void> Recovery::TakeGap(Offset base) {
+  // Without a checkpoint, the log starts at its first file, which may have lost all its batches.
   if (found_.segments.empty() && found_.end <= found_.start) {
-    found_.end = base;
-    return {};
+    found_.end = folder_.checkpoint ? base : found_.start;
   }
   if (base < found_.end) {
     return Corrupt(RecordsPath(base) + " begins at offset " + Number(base.value()) +
                    ", and the file before it ends at " + Number(found_.end.value()));
   }
-  if (base > found_.end && !may_have_gaps()) {
+  // A folder with identifiers is not Kafka's, so a gap needs some evidence of compaction.
+  if (base > found_.end && !(folder_.has_identifiers ? found_.may_have_gaps : may_have_gaps())) {
     AddDamage({RecordsPath(base), 0, found_.end, base, "the records before it are missing"});
     AddToProducers({.identifier = {found_.end, base}, .fault = "missing"}, found_.start,
                    found_.writers);
