@@ -18,7 +18,7 @@ namespace weir::log {
 struct Replacement {
   std::string path;
   // The rest is set only by a repair: the segment that it rewrites, the ranges that are still
-  // corrupt, and the leader epochs of the batches that have come back.
+  // corrupt, and the leader epochs of its batches.
   SegmentPointer repaired = nullptr;
   std::vector<Identifier> lost = {};
   std::vector<LeaderEpochs::Run> epochs = {};

@@ -27,6 +27,8 @@
 namespace weir::log {
 namespace {
 
+constexpr size_t kWriteBytes = 1 << 20;
+
 class SegmentRewrite {
  public:
   SegmentRewrite(LogState* log, std::string path, BatchSource source)
@@ -38,7 +40,9 @@ class SegmentRewrite {
 
  private:
   uint64_t size() const { return written_bytes_ + buffer_.size(); }
-  host::Task<Result<void>> Replace(Identifier corrupt);
+  void Append(const records::BatchHeader& header, std::string_view batch);
+  host::Task<Result<void>> Replace(Identifier corrupt, SegmentScan* scan);
+  host::Task<Result<void>> KeepCorrupt(Identifier corrupt, std::string path);
   // Appends the source's first batches in [from, to), and moves `next_` behind them.
   host::Task<Result<void>> Fetch(Offset from, Offset to);
   Result<void> CheckFetched(const Bytes& batches, Offset from, Offset to) const;
@@ -63,7 +67,6 @@ class SegmentRewrite {
 };
 
 host::Task<Result<Replacement>> SegmentRewrite::Run(SegmentScan* scan) {
-  constexpr size_t kWriteBytes = 1 << 20;
   CO_ASSIGN_OR_RETURN(file_,
                       co_await OpenFile(log_->host.disk, fresh_.path, host::OpenMode::kCreate));
   CO_RETURN_IF_ERROR(co_await TruncateFile(file_, 0));
@@ -76,10 +79,9 @@ host::Task<Result<Replacement>> SegmentRewrite::Run(SegmentScan* scan) {
       CO_RETURN_IF_ERROR(co_await scan->Read());
     } else if (!batch->is_intact()) {
       corrupt_bytes_ += batch->identifier.size;
-      CO_RETURN_IF_ERROR(co_await Replace(batch->identifier));
+      CO_RETURN_IF_ERROR(co_await Replace(batch->identifier, scan));
     } else if (batch->identifier.end > next_) {
-      buffer_ += batch->bytes;
-      next_ = appended_end_ = batch->identifier.end;
+      Append(batch->header, batch->bytes);
     }
     if (buffer_.size() >= kWriteBytes) CO_RETURN_IF_ERROR(co_await Flush(0));
   }
@@ -90,7 +92,15 @@ host::Task<Result<Replacement>> SegmentRewrite::Run(SegmentScan* scan) {
   co_return std::move(fresh_);
 }
 
-host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt) {
+void SegmentRewrite::Append(const records::BatchHeader& header, std::string_view batch) {
+  if (fresh_.epochs.empty() || fresh_.epochs.back().epoch != header.leader_epoch) {
+    fresh_.epochs.push_back({header.leader_epoch, header.base_offset});
+  }
+  buffer_ += batch;
+  next_ = appended_end_ = header.end_offset();
+}
+
+host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt, SegmentScan* scan) {
   next_ = std::max({next_, corrupt.base, std::min(start_, corrupt.end)});
   while (next_ < corrupt.end && is_reachable_) {
     const Damage* known = log_->damages.Find(next_, corrupt.end);
@@ -98,8 +108,7 @@ host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt) {
                           ? std::clamp(known->to, corrupt.end, log_->segments.Of(next_)->end())
                           : corrupt.end;
     const auto fetched = co_await Fetch(next_, std::max(to, corrupt.end));
-    constexpr size_t kBufferBytesMax = 1 << 20;
-    CO_RETURN_IF_ERROR(co_await Flush(kBufferBytesMax));
+    CO_RETURN_IF_ERROR(co_await Flush(kWriteBytes));
     if (fetched) continue;
     if (to > corrupt.end) {
       refused_end_ = to;
@@ -109,13 +118,32 @@ host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt) {
     break;
   }
   if (next_ >= corrupt.end) co_return Result<void>();
-  // Zeros keep its place. They are never a batch.
-  fresh_.lost.push_back({.base = std::max(corrupt.base, appended_end_),
-                         .end = corrupt.end,
-                         .position = size(),
-                         .size = records::kHeaderBytes,
-                         .epoch = corrupt.epoch});
-  buffer_.append(records::kHeaderBytes, '\0');
+  // A range without identifiers may hide the last intact copy of a batch. Without gaps, that
+  // follows the fetched batches in both files.
+  const bool has_front = corrupt.base < appended_end_ && corrupt.position < size();
+  if (has_front && size() < corrupt.back().position && !log_->may_have_gaps) {
+    scan->MoveTo({.position = size(), .offset = next_}, scan->identifiers().passed_slots());
+    co_return Result<void>();
+  }
+  co_return co_await KeepCorrupt(corrupt, scan->path());
+}
+
+// The bytes stay too, because a later repair may find intact batches among them.
+host::Task<Result<void>> SegmentRewrite::KeepCorrupt(Identifier corrupt, std::string path) {
+  CO_ASSIGN_OR_RETURN(const FilePointer old, co_await OpenIfPresent(log_->host.disk, path));
+  Identifier& lost = fresh_.lost.emplace_back(corrupt);
+  lost.base = std::max(corrupt.base, appended_end_);
+  lost.position = size();
+  for (uint64_t at = 0; at < corrupt.size; at += kWriteBytes) {
+    CO_ASSIGN_OR_RETURN(const Bytes piece,
+                        co_await ReadIfPresent(old, corrupt.position + at,
+                                               std::min<uint64_t>(kWriteBytes, corrupt.size - at),
+                                               PageCache::kBypass));
+    buffer_ += piece.view();
+    CO_RETURN_IF_ERROR(co_await Flush(kWriteBytes));
+  }
+  lost.size = std::max<uint64_t>(size() - lost.position, records::kHeaderBytes);
+  buffer_.append(lost.back().position - size(), '\0');
   next_ = appended_end_ = corrupt.end;
   co_return Result<void>();
 }
@@ -130,12 +158,8 @@ host::Task<Result<void>> SegmentRewrite::Fetch(Offset from, Offset to) {
     const records::BatchHeader& header = batch->header;
     fresh_.has_new_transactions |=
         header.is_transactional() && !header.is_control() && header.count > 0;
-    if (fresh_.epochs.empty() || fresh_.epochs.back().epoch != header.leader_epoch) {
-      fresh_.epochs.push_back({header.leader_epoch, header.base_offset});
-    }
-    next_ = appended_end_ = header.end_offset();
+    Append(header, batch->bytes.view());
   }
-  buffer_ += batches.view();
   fetched_bytes_ += batches.size();
   co_return Result<void>();
 }
