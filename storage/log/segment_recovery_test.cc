@@ -1,0 +1,416 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a log serves and reports when it opens with corrupt files. Replica::Reads explains the
+// strings.
+#include <gtest/gtest.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "common/base/bytes.h"
+#include "common/base/concat.h"
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/base/uuid.h"
+#include "common/records/batch.h"
+#include "common/records/batch_builder.h"
+#include "common/records/marker.h"
+#include "storage/log/checkpoint.h"
+#include "storage/log/corruption_fixture.h"
+#include "storage/log/format/epoch_checkpoint.h"
+#include "storage/log/format/names.h"
+#include "storage/log/format/partition_metadata.h"
+#include "storage/log/log.h"
+#include "storage/log/log_fixture.h"
+
+namespace weir::log {
+namespace {
+
+// A batch for each letter: 's' goes through the journal, and 'L' bypasses it.
+History SizedHistory(std::string_view sizes) {
+  History history;
+  for (const char size : sizes) {
+    const auto offset = static_cast<int64_t>(history.size());
+    history.push_back(BatchAt(offset, 1, std::string(size == 'L' ? kLargeBytes : 32, 'v')));
+  }
+  return history;
+}
+
+TEST(RecoveryTable, KeepsIntactBatches) {
+  for (const Flush flush : {Flush::kFiles, Flush::kJournal}) {
+    Replica t(EvenHistory(8), {}, flush);
+    t.FillAndStop(Stop::kPowerFailure);
+    t.Open();
+    EXPECT_EQ(t.Reads(), "........");
+    EXPECT_FALSE(t.log->is_end_unverified());
+  }
+}
+
+TEST(RecoveryTable, RestoresBatchesFromTheJournal) {
+  Replica t(SizedHistory("ssLss"), {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  t.ZeroHeader(1);
+  t.Flip(4);
+  t.Open();
+  EXPECT_EQ(t.Reads(), ".....");
+}
+
+TEST(RecoveryTable, ReportsABatchThatOnlyBypassedTheJournal) {
+  Replica t(SizedHistory("sLLLs"), {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  t.ZeroHeader(2);
+  t.Open();
+  EXPECT_EQ(t.Reports(), "..x..");
+  EXPECT_EQ(t.Reads(), "..x..");
+  t.ExpectHeals();
+}
+
+TEST(RecoveryTable, ReportsABatchWhoseCopyInTheJournalIsCorruptToo) {
+  Replica t(EvenHistory(5), {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  t.Edit("journal", [&](std::string& bytes) { bytes.at(bytes.find(t.history[2]) + 70) ^= 1; });
+  t.Flip(2);
+  t.Open();
+  EXPECT_EQ(t.Reports(), "..x..");
+  t.ExpectHeals();
+}
+
+TEST(RecoveryTable, ReportsBatchesThatAnEarlierRecoveryHasSynced) {
+  Replica t(EvenHistory(5));
+  t.FillAndStop(Stop::kKill);
+  t.Open();
+  t.Crash();
+  t.ZeroHeader(1);
+  t.Flip(4);
+  t.Open();
+  EXPECT_EQ(t.Reports(), ".x..x");
+  t.ExpectHeals();
+}
+
+TEST(RecoveryTable, EndsTheLogAtABatchThatMayBeTorn) {
+  // The batch begins a leader epoch, so its identifier was written before it.
+  Replica t(EvenHistory(6));
+  t.FillAndStop(Stop::kKill);
+  t.Shorten(5, 80);
+  t.Open();
+  EXPECT_EQ(t.Reads(), ".....-");
+  EXPECT_TRUE(t.log->damages().empty());
+  EXPECT_TRUE(t.log->is_end_unverified());
+  t.ExpectHeals();
+}
+
+TEST(RecoveryTable, EndsTheLogAtALastBatchThatTheJournalHasNotHeardOf) {
+  Replica t(SizedHistory("sLsL"), {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  t.Flip(1);
+  t.Flip(3);
+  t.Open();
+  EXPECT_EQ(t.Reads(), ".x.-");
+  EXPECT_TRUE(t.log->is_end_unverified());
+  t.ExpectHeals();
+}
+
+TEST(Recovery, StillReportsARangeAfterAnAppendAndAnotherCrash) {
+  Replica t(SizedHistory("sLss"), {}, Flush::kJournal);
+  t.Fill(3);
+  t.StopBy(Stop::kKill);
+  t.Flip(1);
+  t.FillAndStop(Stop::kPowerFailure);
+  t.Open();
+  EXPECT_EQ(t.Reports(), ".x..");
+}
+
+TEST(Recovery, MayCrashAtAnyStep) {
+  bool has_opened = false;
+  for (uint64_t steps = 1; !has_opened; ++steps) {
+    SCOPED_TRACE(steps);
+    Replica t(SizedHistory("ssLLsLLs"), {}, Flush::kJournal, steps);
+    t.FillAndStop(Stop::kKill);
+    t.Flip(1);
+    t.ZeroHeader(2);
+    t.Shorten(5);
+    t.StartOpening([&](const auto&) { has_opened = true; });
+    for (uint64_t i = 0; i < steps; ++i) t.world.RunOne();
+    t.Crash();
+    ASSERT_NO_FATAL_FAILURE(t.Open());
+    ASSERT_EQ(t.Reads(), "..x..xx.");
+    t.ExpectHeals();
+  }
+}
+
+// The checksum of a batch covers none of these fields.
+void ExpectEachFlipInAHeaderCostsOneBatch(bool compacted, Stop stop) {
+  for (const size_t batch : {0U, 2U, 5U, 6U, 7U}) {
+    for (size_t bit = 0; bit < 8 * records::kStampedBytes; bit += bit % 32 >= 24 ? 1 : 8) {
+      SCOPED_TRACE(Concat("bit ", bit, " of batch ", batch));
+      Replica t(EvenHistory(8, compacted ? 8 : 1), {.compacted = compacted}, Flush::kJournal);
+      t.FillAndStop(stop);
+      t.Flip(batch, bit / 8, bit % 8);
+      t.Open();
+      std::string expected = t.intact();
+      if (stop == Stop::kClean) expected[batch] = 'x';
+      ASSERT_EQ(t.Reads(), expected);
+      const auto found = t.Wait<Result<std::optional<TimedOffset>>>([&](auto done) {
+        t.log->OffsetForTime(HeaderOf(t.history[batch]).max_timestamp, t.log->end(),
+                             std::move(done));
+      });
+      if (found) ASSERT_EQ(found->value().offset, HeaderOf(t.history[batch]).base_offset);
+    }
+  }
+}
+
+TEST(CorruptHeader, NeverMovesABatchOfAnOrdinaryLog) {
+  ExpectEachFlipInAHeaderCostsOneBatch(false, Stop::kKill);
+  ExpectEachFlipInAHeaderCostsOneBatch(false, Stop::kClean);
+}
+
+TEST(CorruptHeader, NeverMovesABatchIntoAGapOfACompactedLog) {
+  ExpectEachFlipInAHeaderCostsOneBatch(true, Stop::kKill);
+  ExpectEachFlipInAHeaderCostsOneBatch(true, Stop::kClean);
+}
+
+TEST(CorruptHeader, EndsTheLogIfNothingHasIdentifiedItsBatchYet) {
+  for (const bool compacted : {false, true}) {
+    for (const size_t byte : {kOffsetByte, kLengthByte, kEpochByte}) {
+      for (const unsigned bit : {0U, 1U, 4U}) {
+        Replica t(EvenHistory(4), {.compacted = compacted});
+        t.FillAndStop(Stop::kKill);
+        t.Flip(3, byte, bit);
+        t.Open();
+        EXPECT_EQ(t.Reads(), "...-") << compacted << " " << byte << " " << bit;
+        EXPECT_EQ(t.log->epochs().latest(), LeaderEpoch(2));
+        EXPECT_TRUE(t.log->is_end_unverified());
+      }
+    }
+  }
+}
+
+TEST(CorruptMarker, HoldsBackTheLastStableOffsetWhenTransactionsAreRebuilt) {
+  History history;
+  for (int32_t i = 0; i < 4; ++i) {
+    records::BatchBuilder builder;
+    builder.Add({1}, std::nullopt, "value");
+    builder.SetProducer(ProducerId(1), ProducerEpoch(0), i);
+    builder.SetAttributes(records::kTransactionalBit);
+    history.push_back(Stamped(builder.Build(), 2L * i, 1));
+    const Bytes marker = records::BatchOf({{ProducerId(1), ProducerEpoch(0)}, i == 0}, {1});
+    history.push_back(Stamped(marker, (2L * i) + 1, 1));
+  }
+  for (const bool truncates : {false, true}) {
+    Replica t(history);
+    t.FillAndStop();
+    t.Flip(1);
+    if (!truncates) t.Put(PathOf(SnapshotName(Offset(8))), "corrupt");
+    t.Open();
+    if (truncates) ASSERT_TRUE(t.Truncate(6));
+    EXPECT_EQ(t.log->transactions().StableEnd(Offset(6)), Offset(0));
+    EXPECT_EQ(t.Reports().substr(0, 6), ".x....");
+  }
+}
+
+TEST(BatchInARecord, IsNeverTakenForABatchOfTheLog) {
+  History history = SizedHistory("sLLs");
+  history[1] =
+      BatchAt(1, 1, BatchAt(1, 1, "forged") + BatchAt(2, 1, std::string(kLargeBytes, 'f')));
+  const size_t forged_at = history[1].find(BatchAt(1, 1, "forged"));
+  for (const Stop stop : {Stop::kClean, Stop::kKill}) {
+    for (const bool has_identifiers : {true, false}) {
+      Replica t(history, {.index_interval_bytes = 1}, Flush::kJournal);
+      t.FillAndStop(stop);
+      const Place place = t.PlaceOf(1);
+      t.Edit(place.path, [&](std::string& bytes) {
+        bytes.replace(place.position, forged_at, forged_at, '\0');
+      });
+      if (!has_identifiers) t.Remove(PathOf(IdentifiersName(Offset(0))));
+      t.Open();
+      EXPECT_EQ(t.Reads(), ".x..");
+      t.ExpectHeals();
+    }
+  }
+}
+
+TEST(MissingSegment, IsReportedWithItsOffsetsAlsoIfItIsTheLast) {
+  for (const int64_t step : {1, 8}) {
+    for (const size_t first : {0U, 4U, 8U}) {
+      for (const bool has_identifiers : {true, false}) {
+        SCOPED_TRACE(Concat(step, " ", first, " ", has_identifiers ? "identified" : ""));
+        Replica t(EvenHistory(12, step), SmallSegments());
+        t.FillAndStop();
+        const Offset base = HeaderOf(t.history[first]).base_offset;
+        t.Remove(PathOf(RecordsName(base)));
+        if (!has_identifiers) t.Remove(PathOf(IdentifiersName(base)));
+        t.Open();
+        EXPECT_EQ(t.Reports(), t.intact().replace(first, 4, "xxxx"));
+        EXPECT_EQ(t.Reads(), t.Reports());
+        t.ExpectHeals();
+      }
+    }
+  }
+}
+
+TEST(MissingSegment, IsRepairedIfItVanishesFromAnOpenLog) {
+  Replica t(EvenHistory(12), SmallSegments());
+  t.FillAndStop();
+  t.Open();
+  t.Remove(t.PlaceOf(4).path);
+  EXPECT_EQ(t.Reads(), "....xxxx....");
+  t.ExpectHeals();
+}
+
+TEST(MissingSegment, KeepsTheEpochsThatTheJournalNames) {
+  History history;
+  for (int i = 0; i < 4; ++i) history.push_back(BatchAt(i, i + 1, std::string(kLargeBytes, 'v')));
+  history.push_back(BatchAt(4, 5, "last"));
+  Replica t(history, {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  t.Remove(PathOf(RecordsName(Offset(0))));
+  t.Remove(PathOf(IdentifiersName(Offset(0))));
+  t.Open();
+  EXPECT_EQ(t.Reads(), "xxxx.");
+  EXPECT_EQ(t.log->epochs().runs().size(), 5U);
+  t.ExpectHeals();
+}
+
+TEST(ShortSegment, IsRepairedTogetherWithTheLostBatchesThatOnlyTheJournalNames) {
+  Replica t(SizedHistory("sLLs"), {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  t.Shorten(1, 100);
+  t.Open();
+  EXPECT_EQ(t.Reads(), ".xx.");
+  t.ExpectHeals();
+}
+
+TEST(ShortSegment, CostsOnlyWhatIsMissingAndTakesAppends) {
+  for (const size_t bytes : {0U, 30U, 80U}) {
+    Replica t(EvenHistory(12), SmallSegments());
+    t.Fill(11);
+    t.StopBy(Stop::kClean);
+    t.Shorten(2, bytes);
+    t.Shorten(9, bytes);
+    t.Open();
+    EXPECT_EQ(t.Reports().substr(8), ".xx-");
+    t.Fill();
+    EXPECT_EQ(t.Reads(), "..xx.....xx.");
+    t.ExpectHeals();
+  }
+}
+
+TEST(CorruptCheckpoint, LosesNoBatchAndLeavesTheEndUnverified) {
+  for (const bool is_missing : {false, true}) {
+    Replica t(EvenHistory(12), SmallSegments());
+    t.FillAndStop();
+    t.Edit(PathOf(kCheckpointName), [](std::string& bytes) { bytes.at(20) ^= 1; });
+    if (is_missing) t.Remove(PathOf(kCheckpointName));
+    t.Flip(3, kOffsetByte, 4);
+    t.ZeroHeader(11);
+    t.Open();
+    EXPECT_EQ(t.Reports(), "...x.......x");
+    EXPECT_TRUE(t.log->is_end_unverified());
+    t.ExpectHeals();
+  }
+}
+
+TEST(CorruptCheckpoint, DoesNotLetASegmentWithoutIdentifiersVanish) {
+  for (const size_t first : {0U, 4U}) {
+    Replica t(EvenHistory(12), SmallSegments());
+    t.FillAndStop();
+    t.Shorten(first);
+    t.Put(PathOf(IdentifiersName(HeaderOf(t.history[first]).base_offset)), "");
+    t.Put(PathOf(kCheckpointName), "corrupt");
+    t.Open();
+    EXPECT_EQ(t.Reports(), t.intact().replace(first, 4, "xxxx"));
+    t.ExpectHeals();
+  }
+}
+
+TEST(CorruptEpochFile, IsNotBelievedThoughItIsWellFormed) {
+  Replica t(EvenHistory(12), SmallSegments());
+  t.Fill();
+  const LeaderEpochs epochs = t.log->epochs();
+  t.Close();
+  LeaderEpochs wrong;
+  wrong.Assign(LeaderEpoch(3), Offset(0));
+  t.Put(PathOf(kEpochCheckpointName), EncodeEpochCheckpoint(wrong));
+  t.Open();
+  EXPECT_EQ(t.log->epochs(), epochs);
+  EXPECT_EQ(t.Reads(), t.intact());
+}
+
+TEST(CorruptPartitionMetadata, IsWrittenAgainButAnotherTopicsLogIsRefused) {
+  const TopicId topic(Uuid::FromRandom(1, 1));
+  const TopicId other(Uuid::FromRandom(2, 2));
+  const std::string path = PathOf(kPartitionMetadataName);
+  for (const std::string& corrupt : {std::string("corrupt"), EncodePartitionMetadata(other)}) {
+    Replica t(EvenHistory(4), {.topic = topic});
+    t.Fill(3);
+    t.Close();
+    t.Put(path, corrupt);
+    t.Fill();
+    EXPECT_EQ(t.Reads(), "....");
+    t.Close();
+    EXPECT_EQ(*t.world.Find(path), EncodePartitionMetadata(topic));
+    t.options.topic = other;
+    EXPECT_FALSE(t.TryOpen());
+  }
+}
+
+TEST(UnverifiedEnd, FollowsACrashAndOutlastsCleanStopsUntilItIsConfirmed) {
+  for (const size_t count : {0U, 4U}) {
+    Replica t(EvenHistory(4), {}, Flush::kJournal);
+    t.Fill(count);
+    const auto is_unverified_after = [&](Stop stop) {
+      t.StopBy(stop);
+      EXPECT_TRUE(t.OpenAfter(stop));
+      return t.log->is_end_unverified();
+    };
+    EXPECT_FALSE(is_unverified_after(Stop::kClean));
+    EXPECT_TRUE(is_unverified_after(Stop::kKill));
+    EXPECT_TRUE(is_unverified_after(Stop::kClean));
+    EXPECT_TRUE(is_unverified_after(Stop::kClean));
+    t.log->ConfirmEnd();
+    EXPECT_FALSE(t.log->is_end_unverified());
+    EXPECT_FALSE(is_unverified_after(Stop::kClean));
+  }
+}
+
+TEST(Truncation, LeavesNoIdentifierThatReportsItsBatchesAsLost) {
+  Replica t(EvenHistory(8));
+  t.FillAndStop();
+  t.Open();
+  ASSERT_TRUE(t.Truncate(3));
+  t.Crash();
+  t.Open();
+  EXPECT_EQ(t.Reads(), "...-----");
+  t.history[3] = BatchAt(3, 3, "another leader's batch");
+  t.history.resize(4);
+  t.FillAndStop(Stop::kPowerFailure);
+  t.Open();
+  EXPECT_EQ(t.Reads(), "....");
+}
+
+TEST(Truncation, KeepsEveryOffsetBelowItWhereverTheCorruptionIs) {
+  for (size_t corrupt = 0; corrupt < 10; ++corrupt) {
+    for (size_t end = 0; end < 10; ++end) {
+      SCOPED_TRACE(Concat("batch ", corrupt, " is corrupt, and the log ends at ", end));
+      Replica t(EvenHistory(10), {.roll = {.bytes = 700}, .index_interval_bytes = 150});
+      t.FillAndStop();
+      t.ZeroHeader(corrupt);
+      t.Open();
+      ASSERT_TRUE(t.Truncate(static_cast<int64_t>(end)));
+      std::string expected = t.intact().replace(corrupt, 1, "x");
+      expected.replace(end, 10 - end, 10 - end, '-');
+      ASSERT_EQ(t.Reads(), expected);
+      ASSERT_EQ(t.log->damages().empty(), corrupt >= end);
+      t.Crash();
+      t.Open();
+      ASSERT_EQ(t.Reads(), expected);
+      t.ExpectHeals();
+    }
+  }
+}
+
+}  // namespace
+}  // namespace weir::log
