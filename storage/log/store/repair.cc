@@ -12,6 +12,7 @@
 #include "common/base/error.h"
 #include "common/base/ids.h"
 #include "common/base/planted_bug.h"
+#include "common/host/disk.h"
 #include "common/host/sleep.h"
 #include "common/host/task.h"
 #include "storage/log/damage.h"
@@ -65,6 +66,13 @@ host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment, BatchSour
   if (PLANTED_BUG("log: damage is forgotten, not mended")) {
     log_->damages.Remove(segment->base(), segment->end());
     co_return Result<void>();
+  }
+  // Filling the disk with a copy that cannot be completed would fail the other logs' writes.
+  const auto space = co_await host::Await<Result<host::Space>>(
+      [&](auto done) { log_->host.disk.Measure(std::move(done)); });
+  if (space && space->free < segment->bytes() + (segment->bytes() / 2)) {
+    co_return weir::Fail(Error::Kind::kFull, "the disk lacks the space to rewrite " +
+                                                 log_->RecordsPath(segment->base()));
   }
   CO_RETURN_IF_ERROR(co_await Close(segment));
   const std::string path =
