@@ -19,6 +19,8 @@ TEST(ManyPartitions, FollowersSendNothingWhileTheirLeaderOpensItsLogs) {
   Cluster cluster(1, {.controllers = 1, .nodes = 3});
   ASSERT_TRUE(cluster.Boot()) << cluster.Ailments();
   sim::World& world = cluster.world();
+  // A stalled write of the journal's closing frame would count as a hung disk.
+  world.RunFor(seconds(2));
   world.process("node-1").disk().Stall();
   ASSERT_TRUE(cluster.CreateTopic("wide", kPartitions, 3, {}));
   world.RunFor(seconds(1));

@@ -166,6 +166,7 @@ class Run {
       auto answer =
           Call<weir::log::v1::FetchResponse>(LeaderOf(flipped.place.partition), "Fetch", request);
       if (!answer) return;
+      if (answer->second.empty()) return wrong_.push_back("served: nothing of what is committed");
       records::BatchRun run(answer->second);
       while (true) {
         auto batch = run.Next();
