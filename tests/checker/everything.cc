@@ -221,8 +221,7 @@ std::optional<ReplicaPositions> PositionsOf(storage::StorageNode& node, const Pa
                           .leads = held->leading().value_or(kNoLeaderEpoch),
                           .end = held->log()->end(),
                           .durable = held->log()->durable(),
-                          .high_watermark = held->high_watermark(),
-                          .is_sure = held->is_sure()};
+                          .high_watermark = held->high_watermark()};
 }
 
 }  // namespace
@@ -231,6 +230,11 @@ std::optional<ReplicaPositions> PositionsOf(storage::StorageNode& node, const Pa
 void Everything::LookAtReplica(Seat& seat, size_t turn, bool again) {
   const PartitionId& id = partitions_[turn];
   auto replica = PositionsOf(*seat.node, id, seat.life);
+  if (const partition::Partition* held = seat.node->Find(id); replica && !expects_corruption_) {
+    const auto& assignment = held->state().assignment;
+    const bool is_comparing = !held->is_sure() && assignment.leader == replica->node;
+    if (is_comparing) replica->leads = assignment.leader_epoch;
+  }
   if (replica) replica->since = changes_.Since(id, replica->node, seat.node->image().index);
   seat.replicas.resize(partitions_.size());
   if (replica == seat.replicas[turn] && !again) return;

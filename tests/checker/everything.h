@@ -42,6 +42,9 @@ class Everything {
   // Told before it happens: what lies on the disk of this process is lost, and it gets a new one,
   // with no promises to keep. What it had promised and saved was promised and saved all the same.
   void DiskReplaced(const std::string& process);
+  // Told before it happens. Until then, a replica must have all committed records when it is
+  // elected. From then on it may lack some, until it has compared its log and serves.
+  void ExpectCorruption() { expects_corruption_ = true; }
   const Findings& findings() const { return findings_; }
   // The newest image that was committed.
   const metadata::Image& newest() const { return changes_.newest(); }
@@ -102,6 +105,7 @@ class Everything {
   LawfulChanges changes_;
   OneLeaderPerEpoch epochs_;
   KeptOffsets offsets_;
+  bool expects_corruption_ = false;
 };
 
 }  // namespace weir::checker

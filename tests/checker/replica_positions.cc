@@ -20,9 +20,7 @@ void KeptOffsets::Saw(const ReplicaPositions& replica, Findings& findings) {
                  ": the high watermark is ", replica.high_watermark, ", and the log ends at ",
                  replica.end);
   }
-  // A leader that is still comparing its log serves nothing, and may give way to a longer one.
-  const LeaderEpoch serves = replica.is_sure ? replica.leads : kNoLeaderEpoch;
-  bool leads_anew = serves != kNoLeaderEpoch && serves != last.leads;
+  bool leads_anew = replica.leads != kNoLeaderEpoch && replica.leads != last.leads;
   // A node that was cut off may take up an epoch that is long over: it must have what was below the
   // high watermarks of those before it, and no more.
   std::map<LeaderEpoch, Offset>& highest_of = highest_[replica.partition];
@@ -36,7 +34,7 @@ void KeptOffsets::Saw(const ReplicaPositions& replica, Findings& findings) {
                  ", and the high watermark was ", highest);
   }
   last.high_watermark = replica.high_watermark;
-  last.leads = serves;
+  last.leads = replica.leads;
   // A follower knows only what its leader said.
   if (replica.leads == kNoLeaderEpoch) return;
   Offset& own = highest_of[replica.leads];

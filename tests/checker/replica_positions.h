@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What lies below a high watermark is kept: a replica's high watermark never falls within one life
 // of its process, while it stays where it is; every member of the ISR has all below its leader's,
-// and whoever leads anew has all that was ever below one of an earlier leader, from the moment
-// that it is sure of its log end. Pure; what is not promised to be kept is not shown to it.
+// and whoever leads anew has all that was ever below one of an earlier leader. Pure; what is not
+// promised to be kept is not shown to it.
 #pragma once
 
 #include <map>
@@ -27,8 +27,6 @@ struct ReplicaPositions {
   Offset end;
   Offset durable;
   Offset high_watermark;
-  // False until it has compared its log end with other replicas, after a crash.
-  bool is_sure = true;
   bool operator==(const ReplicaPositions&) const = default;
 };
 

@@ -65,18 +65,6 @@ TEST(KeptOffsets, FindsAHighWatermarkBeyondTheLog) {
   EXPECT_TRUE(f.SaysThat("the high watermark is 5, and the log ends at 4"));
 }
 
-TEST(KeptOffsets, JudgesALeaderOnceItIsSureOfItsLogEnd) {
-  Fixture f;
-  f.Saw(Fixture::At(1, 9, 5, 0));
-  ReplicaPositions elected = Fixture::At(2, 4, 2, 1);
-  elected.is_sure = false;
-  f.Saw(elected);
-  EXPECT_TRUE(f.findings.empty());
-  elected.is_sure = true;
-  f.Saw(elected);
-  EXPECT_TRUE(f.SaysThat("node 2 leads partition"));
-}
-
 TEST(KeptOffsets, FindsALeaderWhoLacksWhatWasCommitted) {
   Fixture f;
   f.Saw(Fixture::At(1, 9, 5, 0));

@@ -333,6 +333,11 @@ void Scenario::RunFaults(const Words& words) {
     kept.push_back(faults[number - 1]);
     if (options_.on_fault) options_.on_fault(number, kept.back());
   }
+  const auto corrupts = [](const sim::Fault& fault) {
+    return fault.kind == sim::FaultKind::kCorruptCrash ||
+           fault.kind == sim::FaultKind::kCorruptSegment;
+  };
+  if (std::ranges::any_of(kept, corrupts)) everything_->ExpectCorruption();
   swarm_ = std::make_unique<Swarm>(*cluster_, *everything_, bucket);
   swarm_->Begin(kept);
   RunFor(time);
