@@ -12,7 +12,7 @@
 #include "common/base/uuid.h"
 #include "common/codec/crc32c.h"
 #include "common/codec/writer.h"
-#include "storage/journal/corruption_model.h"
+#include "storage/journal/corruption_contract.h"
 #include "storage/journal/frame.h"
 #include "storage/journal/journal_fixture.h"
 #include "storage/journal/record.h"

@@ -18,7 +18,7 @@ bool IsWorthAnotherTry(const host::CallStatus& status) {
   const std::string reason = edge::ReasonOf(status).reason;
   return status.code == host::StatusCode::kUnavailable ||
          status.code == host::StatusCode::kDeadlineExceeded || reason == "NOT_LEADER_OR_FOLLOWER" ||
-         reason == "NOT_CONTROLLER";
+         reason == "NOT_CONTROLLER" || reason == "OFFSET_NOT_AVAILABLE";
 }
 
 struct FirstMessage : host::StreamEvents {

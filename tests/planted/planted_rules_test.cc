@@ -5,7 +5,7 @@
 
 #include "controller/raft/raft_storm_fixture.h"
 #include "storage/coordinator/streams/churn_fixture.h"
-#include "storage/journal/corruption_model.h"
+#include "storage/journal/corruption_contract.h"
 #include "storage/log/admission_model.h"
 #include "storage/log/producers_model.h"
 #include "tests/planted/planted_fixture.h"

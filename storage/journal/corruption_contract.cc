@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "storage/journal/corruption_model.h"
+#include "storage/journal/corruption_contract.h"
 
 #include <glog/logging.h>
 
