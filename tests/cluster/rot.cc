@@ -58,8 +58,10 @@ class Run {
     }
     Expect(!flipped.empty(), "nothing was closed to be damaged");
     for (const Flipped& each : flipped) ExpectNothingWrongServed(each);
-    Expect(world().RunUntil([&] { return IsWhole(flipped); }, seconds(60)),
-           "what was damaged is not mended after a minute: " + Left(flipped));
+    if (!wrong_.empty()) return wrong_;
+    // Comparing the files after every event would take minutes.
+    for (int i = 0; i < 240 && !IsWhole(flipped); ++i) world().RunFor(milliseconds(250));
+    Expect(IsWhole(flipped), "what was damaged is not mended after a minute: " + Left(flipped));
     Expect(Isrs() == before, "somebody left an ISR, or lost the lead, for a flipped bit");
     Finish();
     return wrong_;
