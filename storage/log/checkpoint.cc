@@ -68,6 +68,7 @@ Damage ReadDamage(codec::Reader& in) {
 
 void Write(codec::Writer& out, const Checkpoint::Facts& facts) {
   out.Run(facts.topic.ToBytes());
+  out.Fixed(facts.salt);
   out.NullableRun(EncodeEpochCheckpoint(facts.epochs));
   out.Fixed(static_cast<uint8_t>(facts.may_have_gaps));
   out.Fixed(static_cast<uint8_t>(facts.is_end_unverified));
@@ -76,9 +77,10 @@ void Write(codec::Writer& out, const Checkpoint::Facts& facts) {
 std::optional<Checkpoint::Facts> ReadFacts(codec::Reader& in) {
   constexpr size_t kIdBytes = 16;
   const auto topic = TopicId::FromBytes(in.Run(kIdBytes));
+  const auto salt = in.Fixed<uint32_t>();
   auto epochs = DecodeEpochCheckpoint(in.NullableRun().value_or(""));
   if (!topic || !epochs) return std::nullopt;
-  return Checkpoint::Facts{*topic, *std::move(epochs), in.Fixed<uint8_t>() != 0,
+  return Checkpoint::Facts{*topic, salt, *std::move(epochs), in.Fixed<uint8_t>() != 0,
                            in.Fixed<uint8_t>() != 0};
 }
 

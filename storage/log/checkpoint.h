@@ -37,6 +37,8 @@ struct Checkpoint {
   // Kafka's files for the topic and the epochs have no checksum, so recovery takes them from here.
   struct Facts {
     TopicId topic;
+    // From SaltOf. It reveals the checkpoint of another partition.
+    uint32_t salt = 0;
     LeaderEpochs epochs;
     // This replica or its leader was compacted at some time, whatever cleanup.policy is now.
     bool may_have_gaps = false;

@@ -9,6 +9,7 @@
 
 #include "storage/log/files.h"
 #include "storage/log/format/epoch_checkpoint.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/scan.h"
 
@@ -87,6 +88,10 @@ host::Task<Result<void>> Tidying::LoadCheckpoint() {
   auto bytes = co_await ReadWholeFile(disk_, found_.Path(kCheckpointName));
   if (!bytes) co_return std::unexpected(bytes.error());
   found_.checkpoint = Checkpoint::Decode(bytes->view());
+  if (const auto& saved = found_.checkpoint;
+      saved && saved->facts && saved->facts->salt != SaltOf(found_.path)) {
+    found_.checkpoint.reset();
+  }
   if (!found_.checkpoint) {
     LOG(WARNING) << found_.Path(kCheckpointName) << " is damaged; scanning the whole log";
   }

@@ -148,8 +148,15 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
     }
     CheckContinuity(*batch);
     Bytes copy;
-    if (!batch->is_intact() && batch->is_identified) {
-      CO_ASSIGN_OR_RETURN(copy, co_await IntactCopyOf(batch->identifier));
+    if (batch->is_identified && !(batch->is_intact() && batch->slot)) {
+      Identifier wanted = batch->identifier;
+      // The journal's record lacks the batch's checksum, so only the copy tells it from another
+      // batch with the same offsets and size.
+      if (!batch->slot) wanted.checksum = 0;
+      CO_ASSIGN_OR_RETURN(copy, co_await IntactCopyOf(wanted));
+      if (batch->is_intact() && !copy.empty() && copy.view() != batch->bytes) {
+        batch->fault = "it is not the batch that the journal has";
+      }
     }
     const RecoveryDecision decision = Decide(EvidenceOf(*batch, copy));
     if (decision == RecoveryDecision::kEndLog) {

@@ -21,6 +21,7 @@
 #include "storage/log/checkpoint.h"
 #include "storage/log/corruption_fixture.h"
 #include "storage/log/format/epoch_checkpoint.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/format/names.h"
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/log.h"
@@ -324,6 +325,31 @@ TEST(CorruptCheckpoint, DoesNotLetASegmentWithoutIdentifiersVanish) {
     EXPECT_EQ(t.Reports(), t.intact().replace(first, 4, "xxxx"));
     t.ExpectHeals();
   }
+}
+
+TEST(CorruptCheckpoint, IsNotBelievedIfItIsAnotherPartitions) {
+  Replica t(EvenHistory(12), SmallSegments());
+  t.FillAndStop();
+  t.Edit(PathOf(kCheckpointName), [](std::string& bytes) {
+    Checkpoint other = Checkpoint::Decode(bytes).value();
+    other.start = Offset(8);
+    other.facts.value().salt = SaltOf("topics/t-1");
+    bytes = other.Encode();
+  });
+  t.Open();
+  EXPECT_EQ(t.log->start(), Offset(0));
+  EXPECT_EQ(t.Reads(), t.intact());
+}
+
+TEST(MisdirectedBatch, GivesWayToTheJournalsCopy) {
+  Replica t(EvenHistory(4), {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  const Place place = t.PlaceOf(2);
+  const std::string other = BatchAt(2, 2, std::string(32, 'w'));
+  t.Edit(place.path,
+         [&](std::string& bytes) { bytes.replace(place.position, other.size(), other); });
+  t.Open();
+  EXPECT_EQ(t.Reads(), t.intact());
 }
 
 TEST(CorruptEpochFile, IsNotBelievedThoughItIsWellFormed) {

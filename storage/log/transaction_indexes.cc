@@ -40,7 +40,9 @@ host::Task<Result<std::optional<Offset>>> TransactionIndexes::Load(
     if (!file && file.error().kind != Error::Kind::kNotFound) {
       co_return std::unexpected(file.error());
     }
-    auto index = file ? TransactionIndex::Decode(file->view(), required, limit) : std::nullopt;
+    auto index =
+        file ? TransactionIndex::Decode(file->view(), required, limit, SaltOf(folder_, base))
+             : std::nullopt;
     if (!index) co_return std::optional(base);
     loaded.emplace(base, std::move(*index));
   }
@@ -66,7 +68,7 @@ host::Task<Result<void>> TransactionIndexes::Extend(std::vector<SegmentPointer> 
     if (is_known) index = known->second;
     const uint64_t position = index.entry_bytes();
     const auto first = std::ranges::lower_bound(entries, base, {}, &AbortedTransaction::marker);
-    std::string bytes = index.Extend(std::span(first, entries.end()), limit);
+    std::string bytes = index.Extend(std::span(first, entries.end()), limit, SaltOf(folder_, base));
     CO_RETURN_IF_ERROR(co_await Write(base, position, std::move(bytes)));
   }
   for (auto& [base, index] : extended) by_base_[base] = std::move(index);
@@ -146,7 +148,7 @@ host::Task<Result<void>> TransactionIndexes::FinishReplace(Offset base, Offset e
   const auto behind = by_base_.lower_bound(end);
   if (first == behind) co_return Result<void>();
   TransactionIndex index;
-  std::string bytes = index.Extend(entries, std::prev(behind)->second.end());
+  std::string bytes = index.Extend(entries, std::prev(behind)->second.end(), SaltOf(folder_, base));
   CO_RETURN_IF_ERROR(co_await Write(base, 0, std::move(bytes)));
   by_base_.erase(first, behind);
   by_base_.emplace(base, std::move(index));
@@ -201,8 +203,8 @@ host::Task<Result<void>> TransactionIndexes::Rewrite(Offset base, Offset limit,
   TransactionIndex index;
   const std::string fresh =
       folder_ + "/" + FileName{base, FileKind::kTransactionIndex, FileStage::kCleaned}.ToString();
-  auto wrote =
-      co_await WriteWholeFile(*disk_, fresh, index.Extend(entries, limit), Durability::kSynced);
+  auto wrote = co_await WriteWholeFile(
+      *disk_, fresh, index.Extend(entries, limit, SaltOf(folder_, base)), Durability::kSynced);
   if (wrote) wrote = co_await RenamePath(*disk_, fresh, PathOf(base));
   if (!wrote) co_return wrote;
   by_base_[base] = std::move(index);

@@ -235,6 +235,10 @@ TEST(TransactionIndex, HasKafkasEntriesAndAFooterShorterThanOne) {
   const auto front = TransactionIndex::Decode(file, Offset(5), Offset(5));
   ASSERT_TRUE(front);
   EXPECT_EQ(front->blocks().at(0).Decode(first), std::vector{entries[0]});
+  const std::string salted = TransactionIndex().Extend(entries, Offset(9), SaltOf("t-0"));
+  EXPECT_TRUE(TransactionIndex::Decode(salted, Offset(5), Offset(5), SaltOf("t-0")));
+  EXPECT_FALSE(TransactionIndex::Decode(salted, Offset(5), Offset(5), SaltOf("t-1")));
+  EXPECT_TRUE(TransactionIndex::Decode(file, Offset(5), Offset(5), SaltOf("t-1"))) << "it is old";
   EXPECT_FALSE(TransactionIndex::Decode(file, Offset(10), Offset(10))) << "it is not complete";
   for (size_t size = 0; size < file.size(); ++size) {
     EXPECT_FALSE(TransactionIndex::Decode(file.substr(0, size), Offset(0), Offset(9))) << size;

@@ -40,12 +40,11 @@ bool Identifier::Describes(const records::BatchHeader& header) const {
          header.base_offset >= base && header.leader_epoch == epoch;
 }
 
-IdentifierCodec::IdentifierCodec(std::string_view folder, Offset segment_base)
-    : segment_base_(segment_base) {
+uint32_t SaltOf(std::string_view folder, Offset segment_base) {
   const std::string_view name = folder.substr(folder.rfind('/') + 1);
   std::string salt(name.substr(0, name.find('.')));
   codec::Writer(&salt).Fixed(segment_base.value());
-  seed_ = codec::Crc32c(salt);
+  return codec::Crc32c(salt);
 }
 
 uint32_t IdentifierCodec::ChecksumOf(std::string_view fields, uint64_t slot) const {

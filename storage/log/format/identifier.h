@@ -43,14 +43,18 @@ struct Identifier {
   bool operator==(const Identifier&) const = default;
 };
 
+// Goes into the checksums of a log's files, so that those of another partition or segment fail.
+// `folder` is the partition's directory. The suffix that it has during a move does not count.
+uint32_t SaltOf(std::string_view folder, Offset segment_base = Offset(0));
+
 // A slot's checksum also covers the partition, the segment and the slot's number. Bytes that were
 // written to the wrong place are therefore no identifier.
 class IdentifierCodec {
  public:
   static constexpr size_t kSlotBytes = 28;
 
-  // `folder` is the partition's directory. The suffix that it has during a move does not count.
-  IdentifierCodec(std::string_view folder, Offset segment_base);
+  IdentifierCodec(std::string_view folder, Offset segment_base)
+      : segment_base_(segment_base), seed_(SaltOf(folder, segment_base)) {}
 
   void Encode(const Identifier& identifier, uint64_t slot, std::string* out) const;
   // Reads the front of `bytes`. Returns nothing if the slot is corrupt or short.
@@ -60,7 +64,7 @@ class IdentifierCodec {
   uint32_t ChecksumOf(std::string_view fields, uint64_t slot) const;
 
   Offset segment_base_;
-  uint32_t seed_ = 0;
+  uint32_t seed_;
 };
 
 }  // namespace weir::log

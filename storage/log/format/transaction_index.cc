@@ -48,7 +48,8 @@ std::optional<std::vector<AbortedTransaction>> TransactionIndex::Block::Decode(
   return decoded;
 }
 
-std::string TransactionIndex::Extend(std::span<const AbortedTransaction> entries, Offset end) {
+std::string TransactionIndex::Extend(std::span<const AbortedTransaction> entries, Offset end,
+                                     uint32_t salt) {
   CHECK_GE(end, end_);
   std::string bytes;
   auto entry = std::ranges::lower_bound(entries, end_, {}, &AbortedTransaction::marker);
@@ -57,7 +58,7 @@ std::string TransactionIndex::Extend(std::span<const AbortedTransaction> entries
     Add(*entry, std::string_view(bytes).substr(bytes.size() - kEntryBytes));
   }
   end_ = end;
-  return bytes + FooterOf(end_, checksum_);
+  return bytes + FooterOf(end_, checksum_ ^ salt);
 }
 
 void TransactionIndex::Add(const AbortedTransaction& entry, std::string_view encoded) {
@@ -74,12 +75,15 @@ void TransactionIndex::Add(const AbortedTransaction& entry, std::string_view enc
 }
 
 std::optional<TransactionIndex> TransactionIndex::Decode(std::string_view file, Offset required,
-                                                         Offset end) {
+                                                         Offset end, uint32_t salt) {
   if (file.size() % kEntryBytes != kFooterBytes) return std::nullopt;
   std::string_view entries = file.substr(0, file.size() - kFooterBytes);
   const std::string_view footer = file.substr(entries.size());
   const Offset covered(codec::Reader(footer.substr(kFooterMagic.size())).Fixed<int64_t>());
-  if (covered < required || footer != FooterOf(covered, codec::Crc32c(entries))) {
+  const uint32_t checksum = codec::Crc32c(entries);
+  // Earlier versions used no salt.
+  if (covered < required ||
+      (footer != FooterOf(covered, checksum ^ salt) && footer != FooterOf(covered, checksum))) {
     return std::nullopt;
   }
   TransactionIndex index;

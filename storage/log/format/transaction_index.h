@@ -47,11 +47,12 @@ class TransactionIndex {
   };
 
   // Adds the entries with markers in [end(), end), which are sorted by them. Returns what the file
-  // must hold from the previous entry_bytes() to its end.
-  std::string Extend(std::span<const AbortedTransaction> entries, Offset end);
+  // must hold from the previous entry_bytes() to its end. `salt` is from SaltOf.
+  std::string Extend(std::span<const AbortedTransaction> entries, Offset end, uint32_t salt = 0);
 
   // Of a file that is intact and complete up to `required`, the part below `end`.
-  static std::optional<TransactionIndex> Decode(std::string_view file, Offset required, Offset end);
+  static std::optional<TransactionIndex> Decode(std::string_view file, Offset required, Offset end,
+                                                uint32_t salt = 0);
 
   // It has every transaction with a marker below this offset.
   Offset end() const { return end_; }

@@ -258,8 +258,8 @@ Checkpoint::Facts RecoveryPoint::FactsOf(const Checkpoint& checkpoint) const {
   LeaderEpochs epochs = log_.folds.epochs;
   // A log whose records are all deleted keeps its last epoch.
   epochs.TruncateTo(checkpoint.start < checkpoint.end ? checkpoint.end : checkpoint.end + 1);
-  return {log_.options.topic.value_or(TopicId()), std::move(epochs), log_.may_have_gaps,
-          log_.is_end_unverified};
+  return {log_.options.topic.value_or(TopicId()), SaltOf(log_.folder), std::move(epochs),
+          log_.may_have_gaps, log_.is_end_unverified};
 }
 
 // Where an older one may come back after a crash, it claims less, and does no harm.
