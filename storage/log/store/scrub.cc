@@ -36,6 +36,7 @@ host::Task<Result<Scrubbed>> Scrub::RunOnce(Offset from, size_t max_bytes) {
   const auto found = std::ranges::upper_bound(all, from, {}, &Segment::end);
   const auto& checkpoint = recovery_point_->checkpoint();
   if (found == all.end() || !checkpoint || checkpoint->end <= from) co_return Scrubbed{from};
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the list changes during the scan.
   const SegmentPointer segment = *found;
   const Offset end = std::min(segment->end(), checkpoint->end);
   const Segments::Seen before = log_->segments.seen();
