@@ -64,6 +64,14 @@ ADDITIONS = {
         # The end of a MirrorSpec: `exclude_quotas` and `predates_roles_and_quotas`.
         Evidence("mirror-without-roles", METADATA, rb"\x70\x01\x78\x01"),
     ],
+    23: [
+        Evidence("stopped", PARTITION + "*.batchindex", b"."),
+        Evidence("killed", PARTITION + "*.batchindex", b"."),
+        Evidence("killed", "node-*/journal", b"^weirjrn2"),
+        Evidence("killed", "node-*/journal.head", b"^weirjrn2"),
+        Evidence("stopped", "node-*/identity.copy", b"^crc32c="),
+        Evidence("stopped", "node-*/logs-closed"),
+    ],
 }
 
 

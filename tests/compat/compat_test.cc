@@ -36,8 +36,8 @@ std::string Upgraded(const Step& recorded, const std::string& level) {
 // Each format version that a main has written has a folder.
 const std::vector<std::string>& Versions() {
   static const std::vector<std::string> versions = {
-      "v1",  "v2",  "v3",  "v4",  "v5",  "v6",  "v7",  "v8",  "v9",  "v10", "v11",
-      "v12", "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22"};
+      "v1",  "v2",  "v3",  "v4",  "v5",  "v6",  "v7",  "v8",  "v9",  "v10", "v11", "v12",
+      "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22", "v23"};
   return versions;
 }
 
