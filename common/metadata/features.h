@@ -16,6 +16,8 @@ inline constexpr int32_t kOldestLevel = 16;
 // From this one on a topic records that it was created in a cluster with a bucket. An earlier
 // process would reject that record.
 inline constexpr int32_t kSafeDefaultsLevel = 17;
+// From this one on a partition records its suspected losses, which an earlier process would reject.
+inline constexpr int32_t kSuspectedLossLevel = 17;
 
 inline const std::vector<FeatureRange>& SupportedFeatures() {
   static const std::vector<FeatureRange> supported = {

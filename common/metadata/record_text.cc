@@ -213,6 +213,10 @@ std::string TextOf(const Partition& partition) {
   if (partition.last_known_leader != kNoNode) out << " last " << partition.last_known_leader;
   if (partition.awaits_last_leader) out << " awaited";
   if (partition.unclean_epoch != kNoLeaderEpoch) out << " unclean " << partition.unclean_epoch;
+  for (const SuspectedLoss& loss : partition.suspected_losses) {
+    out << " lost " << loss.from << "..";
+    if (loss.to) out << *loss.to;
+  }
   if (partition.recovering) out << " recovering";
   if (!partition.adding.empty()) AddNodes(out, "adding", partition.adding);
   if (!partition.removing.empty()) AddNodes(out, "removing", partition.removing);

@@ -136,6 +136,7 @@ bool IsWellFormed(const v1::Record& record) {
       return IsKnown(record.remove_topic()) && IsUuid(record.remove_topic().topic_id());
     case v1::Record::kPartition:
       return IsKnown(record.partition()) && IsUuid(record.partition().topic_id()) &&
+             AllOf(record.partition().suspected_losses(), IsKnown) &&
              AllOf(record.partition().replicas(), [](const v1::Replica& replica) {
                return IsKnown(replica) && IsUuid(replica.directory_id());
              });
@@ -252,6 +253,11 @@ v1::Record ToRecord(const PartitionId& id, const Partition& partition) {
   out.set_awaits_last_leader(partition.awaits_last_leader);
   if (partition.unclean_epoch != kNoLeaderEpoch)
     out.set_unclean_epoch(partition.unclean_epoch.value());
+  for (const SuspectedLoss& loss : partition.suspected_losses) {
+    v1::PartitionRecord::SuspectedLoss& added = *out.add_suspected_losses();
+    added.set_start_offset(loss.from.value());
+    if (loss.to) added.set_end_offset(loss.to->value());
+  }
   return record;
 }
 
@@ -279,6 +285,11 @@ Partition FromRecord(const v1::PartitionRecord& record) {
   partition.recovering = record.recovering();
   partition.awaits_last_leader = record.awaits_last_leader();
   if (record.has_unclean_epoch()) partition.unclean_epoch = LeaderEpoch(record.unclean_epoch());
+  for (const auto& loss : record.suspected_losses()) {
+    Known(loss);
+    SuspectedLoss& added = partition.suspected_losses.emplace_back(Offset(loss.start_offset()));
+    if (loss.has_end_offset()) added.to = Offset(loss.end_offset());
+  }
   return partition;
 }
 

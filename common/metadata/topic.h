@@ -3,6 +3,8 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,7 +29,17 @@ struct Replica {
   bool operator==(const Replica&) const = default;
 };
 
+// Offsets whose acknowledged records may be lost, and that were given out again.
+struct SuspectedLoss {
+  Offset from;
+  // Exclusive. Nothing: it is not known.
+  std::optional<Offset> to = {};
+  bool operator==(const SuspectedLoss&) const = default;
+};
+
 struct Partition {
+  static constexpr size_t kSuspectedLossesMax = 8;
+
   // In order of preference: the first should lead. One a node.
   std::vector<Replica> replicas;
   // Ascending. Invariant: among the replicas; holds the leader, if there is one.
@@ -57,8 +69,20 @@ struct Partition {
   bool awaits_last_leader = false;
   // The leader epoch that began with the latest unclean election, if there was one.
   LeaderEpoch unclean_epoch = kNoLeaderEpoch;
+  // Oldest first, until an operator accepts them. None is recorded below kSuspectedLossLevel.
+  std::vector<SuspectedLoss> suspected_losses = {};
 
   bool operator==(const Partition&) const = default;
+
+  // If the list is full, its last entry grows to cover this one too.
+  void AddSuspectedLoss(Offset from, std::optional<Offset> to) {
+    if (suspected_losses.size() < kSuspectedLossesMax) {
+      suspected_losses.push_back({from, to});
+      return;
+    }
+    SuspectedLoss& last = suspected_losses.back();
+    last = {std::min(last.from, from), last.to && to ? std::max(last.to, to) : std::nullopt};
+  }
 
   // Null if `node` has no replica.
   const Replica* ReplicaOn(NodeId node) const {

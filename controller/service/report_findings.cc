@@ -158,19 +158,9 @@ void FindDamagedReplicas(const HealthFacts& facts, Findings& findings) {
 void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
   for (const HealthReport& report : facts.reports) {
     for (const auto& loss : report.suspected_losses()) {
-      const auto partition = loss.is_given_up() ? HostedPartition(facts.image, report, loss)
-                                                : LedPartition(facts.image, report, loss);
+      const auto partition = LedPartition(facts.image, report, loss);
       if (!partition) continue;
       std::ostringstream message;
-      if (loss.is_given_up()) {
-        message << *partition << " may have lost acknowledged records from offset "
-                << loss.start_offset() << " on: the log on node " << report.node_id()
-                << " ended below its saved high watermark, and no replica that responded had "
-                   "them. Produce those that are missing again, and check that node's disk";
-        AddFinding(findings, Finding::SEVERITY_WARNING, "records_may_be_lost",
-                   ResourceName(*partition), message);
-        continue;
-      }
       message << *partition << " is unavailable, because node " << report.node_id()
               << " has crashed and must compare its log with another replica's before it leads. "
                  "Start the nodes of the other replicas. If they will not return, set the topic's "

@@ -52,14 +52,12 @@ void AddDamagedReplicas(const partition::Healer& healer, HealthReport& report) {
   }
 }
 
-void AddSuspectedLosses(const HealthReporter::Sources& sources, Instant now, HealthReport& report) {
-  constexpr Duration kGivenUpReportedFor = std::chrono::hours(24);
+void AddSuspectedLosses(const HealthReporter::Sources& sources, HealthReport& report) {
   for (const auto& [id, loss] : sources.partitions.SuspectedLosses()) {
-    if (loss.given_up_at && now - *loss.given_up_at >= kGivenUpReportedFor) continue;
+    if (loss.given_up_at) continue;
     HealthReport::SuspectedLoss* out = report.add_suspected_losses();
     partition::PutId(id, out);
     out->set_start_offset(loss.from.value());
-    out->set_is_given_up(loss.given_up_at.has_value());
     if (std::cmp_equal(report.suspected_losses_size(), kPartitionsMax)) break;
   }
 }
@@ -93,9 +91,7 @@ std::vector<PartitionId> SampleReplicas(const broker::Partitions& partitions,
 bool ExplainsStall(const HealthReport& report, const PartitionId& id) {
   const auto is_same = [&](const auto& entry) { return partition::IdOf(entry) == id; };
   return std::ranges::any_of(report.slow_handovers(), is_same) ||
-         std::ranges::any_of(report.suspected_losses(), [&](const auto& loss) {
-           return is_same(loss) && !loss.is_given_up();
-         });
+         std::ranges::any_of(report.suspected_losses(), is_same);
 }
 
 void AddOutdatedClients(kafka::OutdatedClients& clients, Instant now, HealthReport& report) {
@@ -178,7 +174,7 @@ HealthReport HealthReporter::Collect() {
     if (std::cmp_equal(report.slow_handovers_size(), kPartitionsMax)) break;
   }
   AddDamagedReplicas(sources_.healer, report);
-  AddSuspectedLosses(sources_, host_.clock.Now(), report);
+  AddSuspectedLosses(sources_, report);
   AddStalledPartitions(report);
   for (const auto& directory : sources_.directories.all()) {
     AddFailedCompactions(directory->cleaner().failures(), report);
