@@ -373,6 +373,9 @@ void Session::State::OnMessage(uint64_t attempt, const Bytes& bytes) {
           Refusal{static_cast<ErrorCode>(refused.error_code()), refused.message()});
       break;
     }
+    case node::v1::FromController::kLogVerdicts:
+      events_->OnLogVerdicts(message.log_verdicts());
+      break;
     case node::v1::FromController::kMayStop:
       if (departure_) departure_->Relieved();
       break;
@@ -622,6 +625,13 @@ void Session::TellLogEnds(node::v1::LogEnds ends) {
   if (!state_->registered_) return;
   node::v1::FromNode message;
   *message.mutable_log_ends() = std::move(ends);
+  state_->Send(message);
+}
+
+void Session::ReportLogs(node::v1::LogReports reports) {
+  if (!state_->registered_) return;
+  node::v1::FromNode message;
+  *message.mutable_log_reports() = std::move(reports);
   state_->Send(message);
 }
 

@@ -53,6 +53,7 @@ class SessionEvents {
   virtual void OnImage(const metadata::Image& before, const metadata::Image& after) = 0;
   virtual void OnIsrRefused(PartitionId partition, PartitionEpoch epoch,
                             const Refusal& refusal) = 0;
+  virtual void OnLogVerdicts(const node::v1::LogVerdicts&) {}
   // Up to where all that lives by the image has applied it: the heartbeat says so. Nothing: a part
   // of this process does not answer, and it is as silent as one that stands still.
   virtual std::optional<LogIndex> AppliedIndex(const metadata::Image& image) const {
@@ -100,6 +101,7 @@ class Session {
   void SetMark(LogIndex mark);
   // Sent if a session is open, otherwise dropped: whoever asks asks again after OnRegistered.
   void ChangeIsr(node::v1::ChangeIsr change);
+  void ReportLogs(node::v1::LogReports reports);
   void AllocateProducerIds();
   void TellLogEnds(node::v1::LogEnds ends);
   // The record of this leader epoch counts on a replica here whose log has failed; `is_lost`: for
