@@ -120,15 +120,11 @@ host::Task<Result<void>> WriteIdentifiers(host::Disk* disk, SegmentScan* scan, s
                                           std::function<Result<void>(const ScannedBatch&)> each) {
   IdentifierWriter writer(*disk, std::move(path), codec, 0);
   while (!scan->is_done()) {
-    const std::optional<ScannedBatch> batch = scan->Next();
-    if (!batch) {
-      if (writer.is_full()) CO_RETURN_IF_ERROR(co_await writer.Write());
-      CO_RETURN_IF_ERROR(co_await scan->Read());
-      continue;
-    }
-    if (each) CO_RETURN_IF_ERROR(each(*batch));
+    CO_ASSIGN_OR_RETURN(const ScannedBatch batch, co_await scan->ReadNext());
+    if (each) CO_RETURN_IF_ERROR(each(batch));
     // An unidentified corrupt range may hide intact batches, so nothing is claimed about it.
-    if (batch->is_intact() || batch->is_identified) writer.Add(batch->identifier, true);
+    if (batch.is_intact() || batch.is_identified) writer.Add(batch.identifier, true);
+    if (writer.is_full()) CO_RETURN_IF_ERROR(co_await writer.Write());
   }
   co_return co_await writer.SyncAndTrim();
 }

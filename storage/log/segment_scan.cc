@@ -204,6 +204,13 @@ std::optional<ScannedBatch> SegmentScan::NextUnidentified() {
                       .fault = std::exchange(fault_, "")};
 }
 
+host::Task<Result<ScannedBatch>> SegmentScan::ReadNext() {
+  while (true) {
+    if (auto batch = Next()) co_return *std::move(batch);
+    CO_RETURN_IF_ERROR(co_await Read());
+  }
+}
+
 host::Task<Result<void>> SegmentScan::ForEach(std::function<bool(const ScannedBatch&)> visit) {
   while (!is_done()) {
     const auto batch = Next();

@@ -78,6 +78,8 @@ class SegmentScan {
   // Returns nothing if Read must come first. The scan is not done.
   std::optional<ScannedBatch> Next();
   host::Task<Result<void>> Read();
+  // Both in one, for a caller that waits between batches.
+  host::Task<Result<ScannedBatch>> ReadNext();
   // Visits the rest, or until `visit` returns false.
   host::Task<Result<void>> ForEach(std::function<bool(const ScannedBatch&)> visit);
 

@@ -106,11 +106,10 @@ host::Task<Result<void>> Repair::Survey(SegmentPointer segment, BatchSource sour
     CO_RETURN_IF_ERROR(co_await scan.Seek(known.from));
     bool is_reachable = true;
     while (!scan.is_done()) {
-      const std::optional<ScannedBatch> batch = scan.Next();
-      if (!batch) CO_RETURN_IF_ERROR(co_await scan.Read());
-      if (batch && batch->is_intact() && batch->identifier.base >= known.to) break;
-      if (!batch || batch->is_intact()) continue;
-      Damage damage = scan.DamageOf(*batch);
+      CO_ASSIGN_OR_RETURN(const ScannedBatch batch, co_await scan.ReadNext());
+      if (batch.is_intact() && batch.identifier.base >= known.to) break;
+      if (batch.is_intact()) continue;
+      Damage damage = scan.DamageOf(batch);
       damage.from = std::max(damage.from, log_->ends.start);
       if (!corrupt.Add(damage) || !is_reachable || (answer && *answer)) continue;
       answer = co_await source(damage.from, damage.to);

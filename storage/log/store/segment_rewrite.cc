@@ -74,14 +74,12 @@ host::Task<Result<Replacement>> SegmentRewrite::Run(SegmentScan* scan) {
   if (log_->folds.transactions.has_any()) next_ = start_;
   while (!scan->is_done()) {
     if (log_->turns.IsOver()) co_return log_->Over();
-    const std::optional<ScannedBatch> batch = scan->Next();
-    if (!batch) {
-      CO_RETURN_IF_ERROR(co_await scan->Read());
-    } else if (!batch->is_intact()) {
-      corrupt_bytes_ += batch->identifier.size;
-      CO_RETURN_IF_ERROR(co_await Replace(batch->identifier, scan));
-    } else if (batch->identifier.end > next_) {
-      Append(batch->header, batch->bytes);
+    CO_ASSIGN_OR_RETURN(const ScannedBatch batch, co_await scan->ReadNext());
+    if (!batch.is_intact()) {
+      corrupt_bytes_ += batch.identifier.size;
+      CO_RETURN_IF_ERROR(co_await Replace(batch.identifier, scan));
+    } else if (batch.identifier.end > next_) {
+      Append(batch.header, batch.bytes);
     }
     if (buffer_.size() >= kWriteBytes) CO_RETURN_IF_ERROR(co_await Flush(0));
   }
