@@ -524,22 +524,20 @@ TEST(Damage, IsFoundByScrubbingClosedSegments) {
   std::string* file = t.File("00000000000000000005.log");
   (*file)[file->size() / 5 * 3 + 65] ^= 1;
   Offset from(0);
-  std::vector<Damage> found;
   int rounds = 0;
   while (from < Offset(15) && ++rounds < 50) {
     auto scrubbed =
         t.Wait<Result<Scrubbed>>([&](auto done) { t.log->Scrub(from, 100, std::move(done)); });
     ASSERT_TRUE(scrubbed) << scrubbed.error();
     ASSERT_GT(scrubbed->next, from);
-    if (scrubbed->damage) found.push_back(*scrubbed->damage);
     from = scrubbed->next;
   }
   EXPECT_GT(rounds, 4) << "it takes about as much as it is told at a time";
+  const std::vector<Damage>& found = t.log->damages();
   ASSERT_EQ(found.size(), 1u);
   EXPECT_EQ(found[0].from, Offset(8));
   EXPECT_EQ(found[0].to, Offset(9));
   EXPECT_EQ(found[0].position, file->size() / 5 * 3);
-  EXPECT_EQ(t.log->damages(), found);
 }
 
 TEST(Damage, InTheMiddleIsSaidWhenTheLogOpens) {

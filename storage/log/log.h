@@ -150,7 +150,6 @@ struct TimedOffset {
 struct Scrubbed {
   // Where to go on; the end of the closed segments when all is done.
   Offset next;
-  std::optional<Damage> damage = std::nullopt;
   // So much was read for it.
   uint64_t bytes = 0;
 };

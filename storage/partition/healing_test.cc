@@ -48,7 +48,8 @@ class Healing : public testing::Test {
         ->Scrub(Offset(0), 1 << 20,
                 [&](Result<log::Scrubbed> done) { scrubbed = std::move(done); });
     ASSERT_TRUE(cluster.world().RunUntil([&] { return scrubbed.has_value(); }));
-    ASSERT_TRUE(*scrubbed && (*scrubbed)->damage);
+    ASSERT_TRUE(*scrubbed);
+    ASSERT_FALSE(DamagesOf(id).empty());
   }
   const std::vector<log::Damage>& DamagesOf(int id) {
     return cluster.node(id).partition.log()->damages();

@@ -134,11 +134,12 @@ TEST_F(ScrubTest, StopsAtTheRecoveryPoint) {
 TEST_F(ScrubTest, SaysFromWhichBatchToWhich) {
   Begin();
   Rot(0, 2);
-  auto scrubbed = Run(scrub->Run(Offset(0), 1 << 20));
-  ASSERT_TRUE(scrubbed && scrubbed->damage);
-  EXPECT_EQ(scrubbed->damage->from, Offset(2));
-  EXPECT_EQ(scrubbed->damage->to, Offset(3));
-  EXPECT_EQ(scrubbed->damage->position, RecordsFrom(0, 2).size());
+  ASSERT_TRUE(Run(scrub->Run(Offset(0), 1 << 20)));
+  ASSERT_EQ(log->damages.all().size(), 1U);
+  const Damage& damage = log->damages.all().front();
+  EXPECT_EQ(damage.from, Offset(2));
+  EXPECT_EQ(damage.to, Offset(3));
+  EXPECT_EQ(damage.position, RecordsFrom(0, 2).size());
 }
 
 TEST_F(ScrubTest, IdentifiesAClosedSegmentOfAnEarlierVersion) {

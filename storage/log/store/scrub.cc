@@ -28,10 +28,7 @@ namespace weir::log {
 host::Task<Result<Scrubbed>> Scrub::Run(Offset from, size_t max_bytes) {
   co_await host::Yield(log_->host.strand);
   if (log_->turns.is_abandoned() || !log_->turns.MayRead()) co_return log_->Over();
-  co_return co_await RunOnce(std::max(from, log_->ends.start), max_bytes);
-}
-
-host::Task<Result<Scrubbed>> Scrub::RunOnce(Offset from, size_t max_bytes) {
+  from = std::max(from, log_->ends.start);
   const auto& all = log_->segments.all();
   const auto found = std::ranges::upper_bound(all, from, {}, &Segment::end);
   const auto& checkpoint = recovery_point_->checkpoint();
@@ -57,12 +54,11 @@ host::Task<Result<Scrubbed>> Scrub::RunOnce(Offset from, size_t max_bytes) {
     if (is_enough) scrubbed.next = batch.identifier.end;
     return !is_enough;
   }));
+  // A file that was replaced or truncated meanwhile only looks corrupt.
   if (!corrupt.empty() && !co_await log_->IsUnchangedSince(before)) {
     co_return co_await Run(from, max_bytes);
   }
-  for (const Damage& damage : corrupt.all()) {
-    if (log_->Report(damage) && !scrubbed.damage) scrubbed.damage = damage;
-  }
+  for (const Damage& damage : corrupt.all()) log_->Report(damage);
   if (lacks_identifiers && end == segment->end() && !log_->segments.IsActive(segment) &&
       !std::exchange(is_rewriting_, true)) {
     const auto rewritten = co_await RewriteIdentifiers(segment);

@@ -27,7 +27,6 @@ class Scrub {
   host::Task<Result<Scrubbed>> Run(Offset from, size_t max_bytes);
 
  private:
-  host::Task<Result<Scrubbed>> RunOnce(Offset from, size_t max_bytes);
   host::Task<Result<void>> RewriteIdentifiers(SegmentPointer segment);
 
   LogState* log_;
