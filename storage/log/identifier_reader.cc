@@ -42,8 +42,8 @@ std::optional<Identifier> IdentifierReader::DecodeIn(const Bytes& slots, uint64_
 
 host::Task<Result<uint64_t>> IdentifierReader::CountSlots() {
   if (buffer_slot_ != UINT64_MAX) co_return buffer_slot_ + SlotsIn(buffer_);
-  if (!file_) co_return 0;
-  const auto size = co_await SizeOfFile(file_);
+  if (!file_.file()) co_return 0;
+  const auto size = co_await SizeOfFile(file_.file());
   if (!size && size.error().kind != Error::Kind::kNotFound) co_return size;
   co_return (size.value_or(0) + IdentifierCodec::kSlotBytes - 1) / IdentifierCodec::kSlotBytes;
 }
@@ -53,8 +53,8 @@ host::Task<Result<Bytes>> IdentifierReader::ReadSlots(uint64_t slot, uint64_t co
   if (slot >= buffer_slot_) {
     co_return buffer_.Slice(std::min<uint64_t>((slot - buffer_slot_) * kSlotBytes, buffer_.size()));
   }
-  co_return co_await ReadIfPresent(file_, slot * kSlotBytes,
-                                   std::min(count, buffer_slot_ - slot) * kSlotBytes, cache_);
+  co_return co_await file_.Read(slot * kSlotBytes,
+                                std::min(count, buffer_slot_ - slot) * kSlotBytes);
 }
 
 // Batches are usually of similar sizes, so the first guesses interpolate. Later ones bisect.

@@ -14,6 +14,7 @@
 #include "storage/log/files.h"
 #include "storage/log/format/identifier.h"
 #include "storage/log/identifier_writer.h"
+#include "storage/log/sector_reader.h"
 
 namespace weir::log {
 
@@ -29,9 +30,11 @@ struct IdentifiedEnd {
 
 class IdentifierReader {
  public:
-  // `file` may be null.
-  IdentifierReader(FilePointer file, IdentifierCodec codec, PageCache cache)
-      : file_(std::move(file)), codec_(codec), cache_(cache) {}
+  IdentifierReader(SectorReader file, IdentifierCodec codec)
+      : file_(std::move(file)), codec_(codec) {}
+  // It has no file.
+  explicit IdentifierReader(IdentifierCodec codec)
+      : IdentifierReader({nullptr, PageCache::kUse}, codec) {}
 
   // The slots from `slot` on are in memory.
   void AddBuffer(uint64_t slot, Bytes slots);
@@ -52,14 +55,14 @@ class IdentifierReader {
   const std::optional<SlottedIdentifier>& next() const { return next_; }
   // The slot that follows the last identifier that was passed.
   uint64_t passed_slots() const { return passed_slots_; }
+  const SectorReader& file() const { return file_; }
 
  private:
   host::Task<Result<Bytes>> ReadSlots(uint64_t slot, uint64_t count);
   std::optional<Identifier> DecodeIn(const Bytes& slots, uint64_t first, uint64_t index) const;
 
-  FilePointer file_;
+  SectorReader file_;
   IdentifierCodec codec_;
-  PageCache cache_;
   uint64_t buffer_slot_ = UINT64_MAX;
   Bytes buffer_;
   // The slots from `window_slot_` on. The next one to decode is `slot_`.

@@ -112,9 +112,8 @@ class IdentifierFile : public testing::Test {
   }
   IdentifierReader Open() {
     disk_.Put(PathOf("slots"), bytes_);
-    return {Await(OpenIfPresent(disk_.world, PathOf("slots"))).value(),
-            {kFolder, kSegmentBase},
-            PageCache::kUse};
+    return {{Await(OpenIfPresent(disk_.world, PathOf("slots"))).value(), PageCache::kUse},
+            {kFolder, kSegmentBase}};
   }
   void ExpectSeeks(IdentifierReader& reader, uint64_t slot) {
     const Offset offset = all_[slot].end - int64_t{1};

@@ -25,8 +25,13 @@ class MemoryFile : public host::File {
       : world_(world), path_(std::move(path)), node_(std::move(node)) {}
 
   void Read(uint64_t offset, size_t length, Callback<void(Result<Bytes>)> done) override {
-    world_.Post([node = node_, offset, length, done = std::move(done)]() mutable {
+    world_.Post([&world = world_, node = node_, path = path_, offset, length,
+                 done = std::move(done)]() mutable {
       uint64_t from = std::min<uint64_t>(offset, node->now.size());
+      const uint64_t to = from + std::min<uint64_t>(length, node->now.size() - from);
+      if (world.fails_read && from < to && world.fails_read(path, from, to)) {
+        return done(Fail(Error::Kind::kIo, "input/output error"));
+      }
       done(Bytes::FromString(node->now.substr(from, length)));
     });
   }
@@ -249,7 +254,9 @@ void MemoryWorld::SyncFolder(std::string path, Callback<void(Result<void>)> done
 
 void MemoryWorld::Measure(Callback<void(Result<host::Space>)> done) {
   constexpr uint64_t kEndless = 1ull << 50;
-  Post([done = std::move(done)]() mutable { done(host::Space{kEndless, kEndless}); });
+  Post([this, done = std::move(done)]() mutable {
+    done(host::Space{.total = kEndless, .free = free_bytes});
+  });
 }
 
 }  // namespace weir::log

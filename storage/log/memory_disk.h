@@ -36,6 +36,8 @@ class MemoryWorld : public host::Strand,
   // From now on, operations of this kind ("write", "sync") on paths that contain `path` fail.
   void FailFrom(std::string kind, std::string path, Error error);
   void FailNoMore() { failures_.clear(); }
+  // A read of the bytes in [from, to) of this file fails if it returns true.
+  std::function<bool(const std::string& path, uint64_t from, uint64_t to)> fails_read;
 
   int writes = 0;
   int syncs = 0;
@@ -44,6 +46,8 @@ class MemoryWorld : public host::Strand,
   // All files together; a write that would make them more fails for want of room.
   std::optional<size_t> capacity;
   size_t TotalSize() const;
+  // What Measure reports.
+  uint64_t free_bytes = uint64_t{1} << 50;
   // Time stands still unless a test moves it.
   Instant now;
   WallTime wall_now;

@@ -87,7 +87,7 @@ host::Task<Result<FilePointer>> OpenIdentifiers(host::Disk* disk, std::string fo
 SegmentScan ScanOf(const std::string& folder, const Segment& segment, FilePointer records,
                    FilePointer identifiers, ScanOptions options) {
   const Offset base = segment.base();
-  IdentifierReader reader(std::move(identifiers), {folder, base}, options.cache);
+  IdentifierReader reader({std::move(identifiers), options.cache, records}, {folder, base});
   if (const auto& writer = segment.identifiers) {
     reader.AddBuffer(writer->buffer_slot(), Bytes::FromString(writer->buffer()));
   }

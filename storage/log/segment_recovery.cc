@@ -159,6 +159,11 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
       }
     }
     const RecoveryDecision decision = Decide(EvidenceOf(*batch, copy));
+    if (decision == RecoveryDecision::kEndLog || decision == RecoveryDecision::kRestore) {
+      // A bad sector may hold acknowledged records, and a write to part of it fails the directory.
+      CO_RETURN_IF_ERROR(scan->records().status());
+      CO_RETURN_IF_ERROR(scan->identifiers().file().status());
+    }
     if (decision == RecoveryDecision::kEndLog) {
       LOG(WARNING) << path_ << " is cut at position " << segment_->bytes() << " of " << file_bytes_
                    << ": " << batch->fault;

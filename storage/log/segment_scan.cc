@@ -34,7 +34,7 @@ ScannedBatch CorruptBatch(std::string fault) { return {.fault = std::move(fault)
 SegmentScan::SegmentScan(std::string path, FilePointer records, IdentifierReader identifiers,
                          Offset base, Boundary end, ScanOptions options)
     : path_(std::move(path)),
-      records_(std::move(records)),
+      records_(std::move(records), options.cache, identifiers.file().file()),
       identifiers_(std::move(identifiers)),
       base_(base),
       end_(end),
@@ -82,7 +82,7 @@ host::Task<Result<void>> SegmentScan::Read() {
   const size_t size = std::max<uint64_t>(needed_bytes_, std::min(rest, options_.read_bytes));
   // Many scans may wait for their disk, so they hold no memory meanwhile.
   chunk_ = Bytes();
-  auto read = co_await ReadIfPresent(records_, needed_position_, size, options_.cache);
+  auto read = co_await records_.Read(needed_position_, size);
   if (!read) co_return std::unexpected(read.error().While("reading " + path_));
   chunk_ = *std::move(read);
   chunk_position_ = needed_position_;

@@ -27,6 +27,7 @@
 #include "storage/log/format/identifier.h"
 #include "storage/log/format/segment.h"
 #include "storage/log/identifier_reader.h"
+#include "storage/log/sector_reader.h"
 
 namespace weir::log {
 
@@ -89,6 +90,7 @@ class SegmentScan {
   Bytes BytesAt(uint64_t position, size_t size) const;
   Damage DamageOf(const ScannedBatch& corrupt) const;
   const std::string& path() const { return path_; }
+  SectorReader& records() { return records_; }
   IdentifierReader& identifiers() { return identifiers_; }
 
  private:
@@ -103,7 +105,7 @@ class SegmentScan {
                            const Identifier& successor) const;
 
   std::string path_;
-  FilePointer records_;
+  SectorReader records_;
   IdentifierReader identifiers_;
   Offset base_;
   Boundary end_;

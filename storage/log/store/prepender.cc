@@ -190,7 +190,7 @@ host::Task<Result<void>> Prepender::Fold(Front& front) {
   front.segment->created = front.segment->file.written_at = log_.host.clock.WallNow();
   SetChecksums(*front.segment->indexes, &front.segment->file);
   const IdentifierCodec codec(log_.folder, fold.base);
-  SegmentScan scan(front.path, front.file, {nullptr, codec, PageCache::kUse}, fold.base,
+  SegmentScan scan(front.path, front.file, IdentifierReader(codec), fold.base,
                    {fold.bytes, fold.end}, {});
   co_return co_await WriteIdentifiers(&log_.host.disk, &scan, log_.Path(PrefixIdentifiersName()),
                                       codec);

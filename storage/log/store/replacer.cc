@@ -171,7 +171,7 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
   SegmentFold& fold = segment->file.fold;
   if (*size > INT32_MAX) co_return weir::Fail(Error::Kind::kInvalid, path + " is too large");
   const IdentifierCodec codec(log_.folder, base);
-  IdentifierReader lost(nullptr, codec, PageCache::kUse);
+  IdentifierReader lost(codec);
   std::string slots;
   for (size_t i = 0; i < fresh.lost.size(); ++i) codec.Encode(fresh.lost[i], i, &slots);
   lost.AddBuffer(0, Bytes::FromString(std::move(slots)));

@@ -99,7 +99,7 @@ host::Task<Result<FilePointer>> SegmentFiles::Active() {
   host::Disk& disk = log_.host.disk;
   if (!segment->identifiers) {
     CO_ASSIGN_OR_RETURN(auto file, co_await OpenIdentifiers(&disk, log_.folder, segment->base()));
-    IdentifierReader reader(std::move(file), {log_.folder, segment->base()}, PageCache::kUse);
+    IdentifierReader reader({std::move(file), PageCache::kUse}, {log_.folder, segment->base()});
     CO_ASSIGN_OR_RETURN(const uint64_t slots, co_await reader.CountSlots());
     if (!segment->identifiers) {
       segment->identifiers = NewIdentifierWriter(disk, log_.folder, segment->base(), slots);

@@ -42,7 +42,7 @@ class SegmentRewrite {
   uint64_t size() const { return written_bytes_ + buffer_.size(); }
   void Append(const records::BatchHeader& header, std::string_view batch);
   host::Task<Result<void>> Replace(Identifier corrupt, SegmentScan* scan);
-  host::Task<Result<void>> KeepCorrupt(Identifier corrupt, std::string path);
+  host::Task<Result<void>> KeepCorrupt(Identifier corrupt, SegmentScan* scan);
   // Appends the source's first batches in [from, to), and moves `next_` behind them.
   host::Task<Result<void>> Fetch(Offset from, Offset to);
   Result<void> CheckFetched(const Bytes& batches, Offset from, Offset to) const;
@@ -123,20 +123,18 @@ host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt, SegmentScan
     scan->MoveTo({.position = size(), .offset = next_}, scan->identifiers().passed_slots());
     co_return Result<void>();
   }
-  co_return co_await KeepCorrupt(corrupt, scan->path());
+  co_return co_await KeepCorrupt(corrupt, scan);
 }
 
 // The bytes stay too, because a later repair may find intact batches among them.
-host::Task<Result<void>> SegmentRewrite::KeepCorrupt(Identifier corrupt, std::string path) {
-  CO_ASSIGN_OR_RETURN(const FilePointer old, co_await OpenIfPresent(log_->host.disk, path));
+host::Task<Result<void>> SegmentRewrite::KeepCorrupt(Identifier corrupt, SegmentScan* scan) {
   Identifier& lost = fresh_.lost.emplace_back(corrupt);
   lost.base = std::max(corrupt.base, appended_end_);
   lost.position = size();
   for (uint64_t at = 0; at < corrupt.size; at += kWriteBytes) {
+    const size_t length = std::min<uint64_t>(kWriteBytes, corrupt.size - at);
     CO_ASSIGN_OR_RETURN(const Bytes piece,
-                        co_await ReadIfPresent(old, corrupt.position + at,
-                                               std::min<uint64_t>(kWriteBytes, corrupt.size - at),
-                                               PageCache::kBypass));
+                        co_await scan->records().Read(corrupt.position + at, length));
     buffer_ += piece.view();
     CO_RETURN_IF_ERROR(co_await Flush(kWriteBytes));
   }
