@@ -252,6 +252,19 @@ TEST(Checkpoint, ReadsBackWhatItWroteAndNothingElse) {
   }
 }
 
+TEST(ProducerSnapshot, IsReadWithItsOwnSaltOrWithNone) {
+  const Transactions some({.changed_end = Offset(5)});
+  for (const ProducerSnapshot& snapshot :
+       {ProducerSnapshot{}, ProducerSnapshot{{}, some}, ProducerSnapshot{{}, some, Offset(2)}}) {
+    const auto& [producers, transactions, indexed_from] = snapshot;
+    const std::string salted = EncodeProducerSnapshot(producers, transactions, indexed_from, 7);
+    EXPECT_EQ(DecodeProducerSnapshot(salted, Offset(9), 7), snapshot);
+    EXPECT_FALSE(DecodeProducerSnapshot(salted, Offset(9), 8));
+    const std::string plain = EncodeProducerSnapshot(producers, transactions, indexed_from);
+    EXPECT_EQ(DecodeProducerSnapshot(plain, Offset(9), 7), snapshot);
+  }
+}
+
 TEST(ProducerSnapshot, KeepsMoreThanKafkaAndReadsWhatKafkaWrote) {
   Producers producers;
   for (int i = 0; i < 14; ++i) producers.Apply(From(i % 2, 3, i / 2 * 2, 2, 10 * i));

@@ -149,7 +149,7 @@ bool ReadTransactions(codec::Reader& in, Transactions::Facts& facts) {
 }  // namespace
 
 std::string EncodeProducerSnapshot(const Producers& producers, const Transactions& transactions,
-                                   Offset indexed_from) {
+                                   Offset indexed_from, std::optional<uint32_t> salt) {
   std::string body;
   codec::Writer out(&body);
   const auto evicted = EntriesOf(producers.evicted());
@@ -165,6 +165,7 @@ std::string EncodeProducerSnapshot(const Producers& producers, const Transaction
   if (transactions.has_any()) WriteTransactions(out, transactions.facts());
   // A version that knows no transaction index rejects these extra bytes, and folds the records.
   if (transactions.has_any() && indexed_from != Offset::Max()) out.Fixed(indexed_from.value());
+  if (salt) out.Fixed(*salt);
   std::string bytes;
   codec::Writer front(&bytes);
   front.Fixed(kVersion);
@@ -172,7 +173,8 @@ std::string EncodeProducerSnapshot(const Producers& producers, const Transaction
   return bytes + body;
 }
 
-std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, Offset end) {
+std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, Offset end,
+                                                       std::optional<uint32_t> salt) {
   codec::Reader in(bytes);
   auto version = in.Fixed<int16_t>();
   auto checksum = in.Fixed<uint32_t>();
@@ -194,8 +196,10 @@ std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, O
     for (auto& [id, producer] : by_id) {
       if (!ReadOlder(in, producer)) return std::nullopt;
     }
-    if (!in.rest().empty() && !ReadTransactions(in, facts)) return std::nullopt;
-    if (!in.rest().empty()) indexed_from = Offset(in.Fixed<int64_t>());
+    // Each of the remaining parts is optional, and the salt is the shortest.
+    if (in.rest().size() > sizeof(*salt) && !ReadTransactions(in, facts)) return std::nullopt;
+    if (in.rest().size() > sizeof(*salt)) indexed_from = Offset(in.Fixed<int64_t>());
+    if (!in.rest().empty() && in.Fixed<uint32_t>() != salt) return std::nullopt;
     if (in.failed() || !in.rest().empty()) return std::nullopt;
   } else {
     // Kafka knows of no offset where it wrote a marker alone.

@@ -4,6 +4,7 @@
 // reads, where its tools pass over them, and so do the log's transactions. Pure.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,11 +29,15 @@ struct ProducerSnapshot {
   bool operator==(const ProducerSnapshot&) const = default;
 };
 
+// A log's own file has a `salt` from SaltOf. Data objects and replication have none, because
+// earlier versions must read them.
 std::string EncodeProducerSnapshot(const Producers& producers, const Transactions& transactions,
-                                   Offset indexed_from = Offset::Max());
+                                   Offset indexed_from = Offset::Max(),
+                                   std::optional<uint32_t> salt = std::nullopt);
 
 // The producers as all below `end` left them. Reads what Kafka wrote as well; nothing where the
-// bytes are no such file.
-std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, Offset end);
+// bytes are no such file, or have another salt.
+std::optional<ProducerSnapshot> DecodeProducerSnapshot(std::string_view bytes, Offset end,
+                                                       std::optional<uint32_t> salt = std::nullopt);
 
 }  // namespace weir::log

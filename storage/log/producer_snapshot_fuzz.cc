@@ -23,6 +23,8 @@ records::BatchHeader From(int64_t producer, int32_t sequence, int64_t offset) {
   return header;
 }
 
+constexpr uint32_t kSalt = 7;
+
 void Feed(std::string_view bytes) {
   constexpr size_t kCoversFrom = 6;
   std::string sealed(bytes);
@@ -30,7 +32,7 @@ void Feed(std::string_view bytes) {
     codec::StoreBigEndian<uint32_t>(codec::Crc32c(std::string_view(sealed).substr(kCoversFrom)),
                                     sealed.data() + 2);
   }
-  auto snapshot = log::DecodeProducerSnapshot(sealed, kEnd);
+  auto snapshot = log::DecodeProducerSnapshot(sealed, kEnd, kSalt);
   if (!snapshot) return;
   auto& [producers, transactions, indexed_from] = *snapshot;
   const std::string again = log::EncodeProducerSnapshot(producers, transactions, indexed_from);
@@ -53,7 +55,7 @@ Target MakeTarget() {
        .changed_end = Offset(91)});
   std::string ours = log::EncodeProducerSnapshot(producers, transactions);
   return {.seeds = {ours, ours.substr(0, 6 + 4 + 3 * 46), log::EncodeProducerSnapshot({}, {}),
-                    log::EncodeProducerSnapshot(producers, transactions, Offset(5))},
+                    log::EncodeProducerSnapshot(producers, transactions, Offset(5), kSalt)},
           .feed = Feed};
 }
 

@@ -178,7 +178,7 @@ host::Task<Result<void>> Recovery::LoadProducers() {
     if (end > most) continue;
     auto bytes = co_await ReadWholeFile(disk_, folder_.Path(SnapshotName(end)));
     if (!bytes) co_return std::unexpected(bytes.error());
-    auto producers = DecodeProducerSnapshot(bytes->view(), end);
+    auto producers = DecodeProducerSnapshot(bytes->view(), end, SaltOf(folder_.path, end));
     if (!producers) {
       LOG(WARNING) << folder_.Path(SnapshotName(end)) << " is damaged; taking an older one";
       continue;

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -344,6 +345,24 @@ class MissedProducer : public CorruptReplica {
     return batches;
   }
 };
+
+TEST(CorruptSnapshot, IsNotBelievedIfItIsAnotherPartitions) {
+  LogFixture t;
+  t.Open();
+  ASSERT_TRUE(t.Append(BatchFrom(1, 0, 0)));
+  t.Close();
+  t.world.MakeFolder("topics/t-1", [](const Result<void>&) {});
+  auto other = t.Wait<Result<std::unique_ptr<Log>>>([&](auto done) {
+    OpenLog(t.world.host(), "topics/t-1", {}, nullptr, InDirectory(), std::move(done));
+  });
+  ASSERT_TRUE((*other)->AppendAsFollower(Bytes::FromString(Stamped(BatchFrom(2, 0, 0), 0, 1)),
+                                         LeaderEpoch(1)));
+  ASSERT_TRUE(t.Wait<Result<void>>([&](auto done) { (*other)->Close(std::move(done)); }));
+  const std::string name = SnapshotName(Offset(1));
+  t.Put(PathOf(name), *t.world.Find("topics/t-1/" + name));
+  t.Open();
+  EXPECT_TRUE(t.Append(BatchFrom(1, 0, 0)).value().duplicate);
+}
 
 TEST(Repair, DoesNotLetARetryOfTheRepairedBatchBeStoredAgain) {
   MissedProducer t(0);

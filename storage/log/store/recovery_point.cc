@@ -201,7 +201,8 @@ host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
   }
   const std::string path = log_.Path(SnapshotName(end));
   std::string snapshot =
-      EncodeProducerSnapshot(folds.producers, folds.transactions, log_.transaction_indexes.from());
+      EncodeProducerSnapshot(folds.producers, folds.transactions, log_.transaction_indexes.from(),
+                             SaltOf(log_.folder, end));
   const bool is_only_copy = OutlivesBatches(log_, folds.producers, end);
   auto wrote = co_await WriteWholeFile(log_.host.disk, path, std::move(snapshot),
                                        is_only_copy ? Durability::kSynced : Durability::kCached);
@@ -320,9 +321,10 @@ host::Task<Result<void>> RecoveryPoint::IndexAllInSnapshots() {
     snapshot.transactions.AssumeAny();
     const std::string fresh =
         log_.Path(FileName{end, FileKind::kProducers, FileStage::kCleaned}.ToString());
-    done = co_await WriteWholeFile(
-        disk, fresh, EncodeProducerSnapshot(snapshot.producers, snapshot.transactions, Offset(0)),
-        Durability::kSynced);
+    done = co_await WriteWholeFile(disk, fresh,
+                                   EncodeProducerSnapshot(snapshot.producers, snapshot.transactions,
+                                                          Offset(0), SaltOf(log_.folder, end)),
+                                   Durability::kSynced);
     if (done) done = co_await RenamePath(disk, fresh, log_.Path(SnapshotName(end)));
   }
   co_return done;
@@ -343,7 +345,9 @@ host::Task<Result<std::pair<ProducerSnapshot, Offset>>> RecoveryPoint::SnapshotB
     if (!bytes && bytes.error().kind != Error::Kind::kNotFound) {
       co_return std::unexpected(bytes.error());
     }
-    auto decoded = bytes ? DecodeProducerSnapshot(bytes->view(), snapshot) : std::nullopt;
+    auto decoded =
+        bytes ? DecodeProducerSnapshot(bytes->view(), snapshot, SaltOf(log_.folder, snapshot))
+              : std::nullopt;
     if (decoded) co_return std::pair(std::move(*decoded), snapshot);
   }
   co_return std::pair(ProducerSnapshot(), Offset());
