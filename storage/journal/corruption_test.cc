@@ -93,14 +93,15 @@ TEST(Corruption, OfOneHeadIsRepairedFromTheOtherWhereverACrashInterrupts) {
   }
 }
 
-TEST(Corruption, DoesNotIncludeAMissingFile) {
+TEST(Corruption, IncludesAMissingFileButNotANewOne) {
   JournalFixture t;
   t.Open();
   EXPECT_FALSE(t.journal->has_lost_records());
   CommitAndCrash(t, {"first"});
   t.world.Remove(kPath, [](const Result<void>& /*removed*/) {});
   t.Open();
-  EXPECT_FALSE(t.journal->has_lost_records());
+  EXPECT_TRUE(t.journal->has_lost_records());
+  EXPECT_FALSE(t.journal->is_first_start());
   EXPECT_EQ(BatchesOf(t), Batches{});
 }
 

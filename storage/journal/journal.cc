@@ -63,6 +63,7 @@ class FileJournal final : public Journal {
     writer_->Read(extent, std::move(done));
   }
   bool has_lost_records() const override { return writer_->has_lost_records(); }
+  bool is_first_start() const override { return writer_->is_first_start(); }
   std::vector<PartitionId> Unclaimed() const override { return writer_->Unclaimed(); }
   void Forget(const PartitionId& partition, Callback<void(Result<void>)> done) override {
     writer_->Forget(partition, std::move(done));

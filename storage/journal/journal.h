@@ -122,6 +122,8 @@ class Journal {
   virtual void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) = 0;
   // Whether corruption may have cost this opening records that it cannot name, of any partition.
   virtual bool has_lost_records() const = 0;
+  // The directory is new, or was last used by a version whose batches have no identifiers.
+  virtual bool is_first_start() const = 0;
   // After a start, until somebody says that the segments have it: where what it can put back of the
   // partition begins.
   std::optional<Offset> PutsBackFrom(const PartitionId& partition) const;

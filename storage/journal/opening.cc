@@ -79,18 +79,22 @@ host::Task<Result<Opened>> Opening::Run() {
     auto found = co_await FindFrames();
     if (!found) co_return std::unexpected(found.error().While("reading " + path_));
   }
+  const bool has_copy = (co_await log::ReadWholeFile(host_.disk, copy_path())).has_value();
+  const bool is_first_start = head_ ? head_->format == FileHead::kLegacyFormat : !has_copy;
   if (frames_.empty()) {
-    if (exists) {
-      LOG(ERROR) << path_ << " is corrupt beyond use, and is replaced by an empty journal; "
+    if (exists || has_copy) {
+      LOG(ERROR) << path_ << " is missing or unusable, and is replaced by an empty journal; "
                  << "batches that only it had must come from other replicas";
-      // The new file may need the space.
-      CO_RETURN_IF_ERROR(co_await log::TruncateFile(std::exchange(opened_.file, nullptr), 0));
     }
+    // The new file may need the space.
+    if (exists)
+      CO_RETURN_IF_ERROR(co_await log::TruncateFile(std::exchange(opened_.file, nullptr), 0));
     CO_RETURN_IF_ERROR(co_await Make());
-    opened_.has_lost_records = exists;
+    opened_.has_lost_records = exists || has_copy;
   } else {
     ReportCorruption();
   }
+  opened_.is_first_start = is_first_start;
   Fold();
   auto secured = co_await SecureNewest();
   if (secured) secured = co_await WriteFileHeads();

@@ -32,6 +32,7 @@ Writer::Writer(host::Host host, std::string path, JournalOptions options, Opened
       file_(std::move(opened.file)),
       id_(opened.id),
       has_lost_records_(opened.has_lost_records),
+      is_first_start_(opened.is_first_start),
       ring_(opened.blocks),
       newest_(opened.newest),
       committed_(opened.newest),

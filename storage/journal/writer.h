@@ -36,6 +36,7 @@ struct Opened {
   Ticket newest;
   std::map<PartitionId, TailFold::Found> tails;
   bool has_lost_records = false;
+  bool is_first_start = false;
 };
 
 class Writer : public std::enable_shared_from_this<Writer> {
@@ -60,6 +61,7 @@ class Writer : public std::enable_shared_from_this<Writer> {
   Progress progress() const;
   const std::optional<Error>& failure() const { return failed_; }
   bool has_lost_records() const { return has_lost_records_; }
+  bool is_first_start() const { return is_first_start_; }
   uint64_t frames() const { return frames_; }
   Usage usage() const {
     return {writes_, written_bytes_, ring_.frame_blocks() * kBlockBytes,
@@ -138,6 +140,7 @@ class Writer : public std::enable_shared_from_this<Writer> {
   log::FilePointer file_;
   const Uuid id_;
   const bool has_lost_records_;
+  const bool is_first_start_;
 
   Ring ring_;
   Unsynced unsynced_;

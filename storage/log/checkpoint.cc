@@ -71,7 +71,7 @@ void Write(codec::Writer& out, const Checkpoint::Facts& facts) {
   out.Fixed(facts.salt);
   out.NullableRun(EncodeEpochCheckpoint(facts.epochs));
   out.Fixed(static_cast<uint8_t>(facts.may_have_gaps));
-  out.Fixed(static_cast<uint8_t>(facts.is_end_unverified));
+  out.Fixed(static_cast<uint8_t>(facts.end_doubt));
 }
 
 std::optional<Checkpoint::Facts> ReadFacts(codec::Reader& in) {
@@ -81,7 +81,7 @@ std::optional<Checkpoint::Facts> ReadFacts(codec::Reader& in) {
   auto epochs = DecodeEpochCheckpoint(in.NullableRun().value_or(""));
   if (!topic || !epochs) return std::nullopt;
   return Checkpoint::Facts{*topic, salt, *std::move(epochs), in.Fixed<uint8_t>() != 0,
-                           in.Fixed<uint8_t>() != 0};
+                           static_cast<EndDoubt>(in.Fixed<uint8_t>())};
 }
 
 bool IsPossible(const SegmentFold& fold) {

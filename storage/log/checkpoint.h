@@ -15,6 +15,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "storage/log/damage.h"
+#include "storage/log/end_doubt.h"
 #include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/format/segment.h"
 
@@ -42,8 +43,7 @@ struct Checkpoint {
     LeaderEpochs epochs;
     // This replica or its leader was compacted at some time, whatever cleanup.policy is now.
     bool may_have_gaps = false;
-    // As in Log.
-    bool is_end_unverified = false;
+    EndDoubt end_doubt = EndDoubt::kNone;
     bool operator==(const Facts&) const = default;
   };
 

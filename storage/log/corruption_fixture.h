@@ -125,9 +125,8 @@ class Replica : public LogFixture {
                        journal::OpenJournal(world.host(), "journal", journal_options,
                                             std::move(done));
                      }));
-    const InDirectory in{.journal = journal.get(),
-                         .partition = id,
-                         .has_crashed = stop != Stop::kClean || journal->has_lost_records()};
+    const InDirectory in{
+        .journal = journal.get(), .partition = id, .has_crashed = stop != Stop::kClean};
     ASSIGN_OR_RETURN(log, Wait<Result<std::unique_ptr<Log>>>([&](auto done) {
                        log::OpenLog(world.host(), kFolder, options, &events, in, std::move(done));
                      }));

@@ -140,6 +140,7 @@ class EverySector : public testing::TestWithParam<Shape> {
   std::unique_ptr<Replica> NewReplica() const {
     const LogOptions options{.roll = {.bytes = 4600},
                              .index_interval_bytes = 600,
+                             .has_other_replicas = true,
                              .compacted = GetParam().has_gaps,
                              .recovery_bytes = 7000,
                              .topic = TopicId(Uuid::FromRandom(1, 1))};
@@ -153,11 +154,19 @@ class EverySector : public testing::TestWithParam<Shape> {
                0;
   }
 
+  // Nothing but its identifier tells whether the last batch really follows a gap.
+  bool IsUnverifiable(const Files& files, size_t batch) const {
+    return GetParam().has_gaps && batch + 1 == history_.size() &&
+           HasCorrupt(files, IdentifiersOf(places_[batch].path));
+  }
+
   // The only cases in which the log becomes shorter. Returns how many batches it may be left with.
   size_t BatchesMin(const Corruption& corruption, const Files& files) const {
     const size_t last = history_.size() - 1;
     // The journal learns of a batch that has bypassed it only with its next write.
     if (GetParam().stop != Stop::kClean && GetParam().ends_large && !Has(files, last)) return last;
+    if (IsUnverifiable(files, last) && GetParam().ends_large && GetParam().stop != Stop::kClean)
+      return last;
     if (corruption.path != "journal") return history_.size();
     // A power failure has left batches only in the journal, which then loses its newest frames.
     const std::string& journal = files_.at("journal");
@@ -266,7 +275,8 @@ class EverySector : public testing::TestWithParam<Shape> {
     const bool may_be_hidden =
         (GetParam().has_gaps || HasCorrupt(files, PathOf(kCheckpointName))) &&
         HasCorrupt(files, segment) && HasCorrupt(files, IdentifiersOf(segment));
-    return Has(files, batch) && !may_be_hidden && !MayBeCutOff(files, batch);
+    return Has(files, batch) && !may_be_hidden && !MayBeCutOff(files, batch) &&
+           !IsUnverifiable(files, batch);
   }
 
   // Up to twelve corruptions for each replica, which leave one intact copy of every batch.

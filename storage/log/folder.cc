@@ -88,10 +88,7 @@ host::Task<Result<void>> Tidying::LoadCheckpoint() {
   auto bytes = co_await ReadWholeFile(disk_, found_.Path(kCheckpointName));
   if (!bytes) co_return std::unexpected(bytes.error());
   found_.checkpoint = Checkpoint::Decode(bytes->view());
-  if (const auto& saved = found_.checkpoint;
-      saved && saved->facts && saved->facts->salt != SaltOf(found_.path)) {
-    found_.checkpoint.reset();
-  }
+  if (found_.facts() && found_.facts()->salt != SaltOf(found_.path)) found_.checkpoint.reset();
   if (!found_.checkpoint) {
     LOG(WARNING) << found_.Path(kCheckpointName) << " is damaged; scanning the whole log";
   }
@@ -195,7 +192,7 @@ host::Task<Result<void>> Tidying::DropDeleted() {
 }
 
 host::Task<Result<void>> Tidying::DropMarkers() {
-  if (!found_.checkpoint || !found_.checkpoint->facts) co_return Result<void>();
+  if (!found_.facts()) co_return Result<void>();
   if (std::exchange(found_.has_gaps_marker, false)) {
     CO_RETURN_IF_ERROR(co_await RemovePath(disk_, found_.Path(kOffsetGapsName)));
   }

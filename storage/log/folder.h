@@ -34,6 +34,9 @@ struct Folder {
   std::set<Offset> snapshots;
 
   std::string Path(std::string_view name) const { return path + "/" + std::string(name); }
+  const Checkpoint::Facts* facts() const {
+    return checkpoint && checkpoint->facts ? &*checkpoint->facts : nullptr;
+  }
   // As the checkpoint lists it.
   const Checkpoint::File* Listed(Offset base) const;
 };

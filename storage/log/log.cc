@@ -103,7 +103,8 @@ class FileLog final : public Log {
     store_->Repair(std::move(source), std::move(done));
   }
   const std::vector<Damage>& damages() const override { return store_->damages(); }
-  bool is_end_unverified() const override { return store_->is_end_unverified(); }
+  bool is_end_unverified() const override { return store_->end_doubt() != EndDoubt::kNone; }
+  bool may_lack_end() const override { return store_->end_doubt() == EndDoubt::kMayLack; }
   void ConfirmEnd() override { store_->ConfirmEnd(); }
   void Close(Callback<void(Result<void>)> done) override { store_->Close(std::move(done)); }
 
@@ -123,14 +124,18 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
                                               InDirectory in) {
   JournalCopies copies;
   if (in.journal != nullptr) {
-    copies = {in.journal->TailOf(in.partition), std::bind_front(ReadCopy, in.journal)};
+    copies = {.tail = in.journal->TailOf(in.partition),
+              .read = std::bind_front(ReadCopy, in.journal),
+              .is_incomplete = in.has_crashed && in.journal->has_lost_records(),
+              .is_first_start = in.journal->is_first_start()};
   }
   auto recovered =
       co_await Recover(host.disk, host.clock.WallNow(), folder, options, copies, in.recoveries);
   if (!recovered) {
     co_return std::unexpected(recovered.error().While("opening the log in " + folder));
   }
-  recovered->is_end_unverified |= in.has_crashed;
+  if (in.has_crashed) recovered->Doubt(EndDoubt::kUnverified);
+  if (copies.is_incomplete && options.flush) recovered->Doubt(EndDoubt::kMayLack);
   auto store = Store::Make(host, std::move(folder), options, events, std::move(*recovered));
   store->Share(in.recent);
   store->ShareTurns(in.recoveries);

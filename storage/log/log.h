@@ -54,6 +54,8 @@ struct LogOptions {
   bool flush = true;
   // No producer waits for it, as for a replica that is catching up. Its large writes then yield.
   bool is_background = false;
+  // A batch that recovery cannot verify is then left to the other replicas.
+  bool has_other_replicas = false;
   // The topic is compacted now. Whether offsets are missing is a property of the log.
   bool compacted = false;
   // So much is written above the recovery point, or it stays so long, until it moves: no more need
@@ -298,6 +300,8 @@ class Log {
   // Its last batches may have vanished without a trace, in a crash or with a corrupt file. That
   // outlasts a clean stop, until ConfirmEnd says that other replicas have no more.
   virtual bool is_end_unverified() const = 0;
+  // Beyond that, the journal was corrupt or bytes were set aside, so a loss has to be reported.
+  virtual bool may_lack_end() const = 0;
   virtual void ConfirmEnd() = 0;
 
   // Syncs everything and writes the mark of a clean stop, so that the next Open need not scan.

@@ -50,11 +50,16 @@ class Recovery {
   host::Task<Result<void>> RemoveSegment(Offset base);
   host::Task<Result<void>> DropAll();
   host::Task<Result<void>> DropSnapshotsAbove(Offset end);
-  const Checkpoint::Facts* facts() const {
-    return folder_.checkpoint && folder_.checkpoint->facts ? &*folder_.checkpoint->facts : nullptr;
+  const Checkpoint::Facts* facts() const { return folder_.facts(); }
+  // Kafka or an earlier version wrote the folder, so no batch has ever had an identifier.
+  bool is_foreign() const {
+    return !folder_.has_identifiers && !facts() &&
+           (folder_.has_checkpoint_file || folder_.has_epochs || journal_.is_first_start);
   }
-  // A folder without a checkpoint may be Kafka's, which does not say.
-  bool may_have_gaps() const { return found_.may_have_gaps || !folder_.checkpoint; }
+  // Kafka's folders do not say.
+  bool may_have_gaps() const {
+    return found_.may_have_gaps || (is_foreign() && !folder_.checkpoint);
+  }
   Offset recovery_point() const {
     return folder_.checkpoint ? folder_.checkpoint->end : found_.start;
   }
@@ -86,8 +91,8 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   found_.may_have_gaps |= facts() ? facts()->may_have_gaps : folder_.has_gaps_marker;
   // Only the checkpoint would tell that the last segment is missing.
   const bool lacks_checkpoint = !checkpoint && (folder_.has_checkpoint_file || folder_.has_epochs);
-  found_.is_end_unverified =
-      lacks_checkpoint || (facts() ? facts()->is_end_unverified : folder_.has_corrupt_tail_marker);
+  if (lacks_checkpoint || folder_.has_corrupt_tail_marker) found_.Doubt(EndDoubt::kUnverified);
+  if (facts()) found_.Doubt(facts()->end_doubt);
   if (checkpoint) {
     found_.start = checkpoint->start;
     for (const Damage& damage : checkpoint->damages) AddDamage(damage);
@@ -297,8 +302,7 @@ Result<void> Recovery::TakeGap(Offset base) {
     return Corrupt(RecordsPath(base) + " begins at offset " + Number(base.value()) +
                    ", and the file before it ends at " + Number(found_.end.value()));
   }
-  // A folder with identifiers is not Kafka's, so a gap needs some evidence of compaction.
-  if (base > found_.end && !(folder_.has_identifiers ? found_.may_have_gaps : may_have_gaps())) {
+  if (base > found_.end && !may_have_gaps()) {
     AddDamage({RecordsPath(base), 0, found_.end, base, "the records before it are missing"});
     AddToProducers({.identifier = {found_.end, base}, .fault = "missing"}, found_.start,
                    found_.writers);
@@ -321,13 +325,15 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
                            .epoch = found_.epochs.latest().value_or(kNoLeaderEpoch),
                            .next_base = next,
                            .may_have_gaps = may_have_gaps(),
+                           .is_foreign = is_foreign(),
+                           .options = &options_,
                            .prepare = [this, segment] { return PrepareScan(segment); },
                            .take = [&](const ScannedBatch& batch) { Take(batch, *segment); }};
   CO_ASSIGN_OR_RETURN(const RecoveredSegment recovered,
                       co_await RecoverSegment(&disk_, &journal_, std::move(recovery)));
   found_.scanned_bytes += recovered.scanned_bytes;
   if (turns_ != nullptr) turns_->CountScanned(recovered.scanned_bytes);
-  found_.is_end_unverified |= recovered.was_truncated;
+  found_.Doubt(recovered.end_doubt);
   if (recovered.is_short) CO_RETURN_IF_ERROR(co_await Refold(segment, true));
   if (next != Offset::Max() && segment->indexes) {
     segment->file.fold.Finish(*segment->indexes);

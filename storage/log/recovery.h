@@ -4,6 +4,7 @@
 // in the place of others) is finished or dropped. It may itself be cut short anywhere.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
@@ -32,7 +33,7 @@ struct Recovered {
   Damages damages;
   // As in Log.
   bool may_have_gaps = false;
-  bool is_end_unverified = false;
+  EndDoubt end_doubt = EndDoubt::kNone;
   // As they are in the folder.
   std::optional<Checkpoint> checkpoint;
   LeaderEpochs saved_epochs;
@@ -41,6 +42,8 @@ struct Recovered {
   bool has_topic_id = false;
   // How much there was above the recovery point.
   uint64_t scanned_bytes = 0;
+
+  void Doubt(EndDoubt doubt) { end_doubt = std::max(end_doubt, doubt); }
 };
 
 // The batches of `journal` that lie beyond the end of the files are left to be put back.

@@ -18,6 +18,7 @@
 #include "common/host/task.h"
 #include "common/records/batch.h"
 #include "storage/journal/tail.h"
+#include "storage/log/end_doubt.h"
 #include "storage/log/files.h"
 #include "storage/log/format/identifier.h"
 #include "storage/log/format/names.h"
@@ -60,6 +61,10 @@ class TailRecovery {
 
  private:
   bool is_last() const { return recovery_.next_base == Offset::Max(); }
+  // Nothing says which of the last batches were acknowledged, so any may have been.
+  bool lacks_evidence() const {
+    return recovery_.options->flush && (journal_->is_incomplete || recovery_.is_foreign);
+  }
   const journal::Extent* JournaledAt(Offset offset) const;
   std::optional<Identifier> IdentifyByJournal(Boundary boundary) const;
   host::Task<Result<void>> TakeBatches(SegmentScan* scan);
@@ -108,7 +113,6 @@ host::Task<Result<RecoveredSegment>> TailRecovery::Run() {
   scan.SetEnd({.position = end, .offset = recovery_.next_base});
   writer_ = NewIdentifierWriter(*disk_, recovery_.folder, segment_->base(), first_slot);
   CO_RETURN_IF_ERROR(co_await TakeBatches(&scan));
-  if (recovered_.was_truncated && !slots) CO_RETURN_IF_ERROR(co_await SetAside());
   const auto synced = co_await MakeDurable(first_slot);
   if (!synced) co_return std::unexpected(synced.error().While("recovering " + path_));
   if (is_last()) segment_->identifiers = writer_;
@@ -167,7 +171,9 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
     if (decision == RecoveryDecision::kEndLog) {
       LOG(WARNING) << path_ << " is cut at position " << segment_->bytes() << " of " << file_bytes_
                    << ": " << batch->fault;
-      recovered_.was_truncated = true;
+      recovered_.end_doubt = lacks_evidence() ? EndDoubt::kMayLack : EndDoubt::kUnverified;
+      const bool lacks_identifiers = recovery_.options->flush && !identified_.looks_complete;
+      if (lacks_evidence() || lacks_identifiers) CO_RETURN_IF_ERROR(co_await SetAside());
       break;
     }
     if (decision == RecoveryDecision::kRestore) {
@@ -183,19 +189,20 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
   co_return Result<void>();
 }
 
-// A batch that begins a leader epoch or follows a gap gets its identifier first. If identifiers
-// were lost, or an earlier version wrote none, only the log's own history can be checked.
+// A batch that begins a leader epoch or follows a gap gets its identifier first. If that is lost,
+// only the next batch bounds its offset and epoch, which its checksum does not cover.
 void TailRecovery::CheckContinuity(ScannedBatch& batch) const {
   if (!batch.is_intact() || batch.is_identified) return;
   if (PLANTED_BUG("log: offset and epoch are believed")) return;
   Identifier& found = batch.identifier;
-  const bool needs_identifier =
+  if (found.base == recovery_.log_end && found.epoch == recovery_.epoch) return;
+  const bool is_possible = (found.base == recovery_.log_end || recovery_.may_have_gaps) &&
+                           found.epoch >= recovery_.epoch;
+  const bool was_never_synced =
       is_last() && identified_.looks_complete && found.position >= identified_.position;
-  const bool fits_offset =
-      found.base == recovery_.log_end || (recovery_.may_have_gaps && !needs_identifier);
-  const bool fits_epoch =
-      needs_identifier ? found.epoch == recovery_.epoch : found.epoch >= recovery_.epoch;
-  if (fits_offset && fits_epoch) return;
+  const bool is_best_copy = recovery_.is_foreign || !recovery_.options->has_other_replicas ||
+                            PLANTED_BUG("recovery: an unbounded jump is believed");
+  if (is_possible && !was_never_synced && (batch.is_bounded || is_best_copy)) return;
   batch.fault = "it does not continue the batch before it";
   const bool is_followed = !is_last() || found.position < identified_.position;
   found = {.base = recovery_.log_end,
@@ -223,6 +230,7 @@ BatchEvidence TailRecovery::EvidenceOf(const ScannedBatch& batch, const Bytes& c
   return {.is_intact = batch.is_intact(),
           .has_intact_copy = !copy.empty(),
           .was_durable = !is_last() || is_journaled || back.position <= identified_.synced_position,
+          .lacks_evidence = lacks_evidence(),
           .has_known_end = back.offset != Offset::Max()};
 }
 
@@ -235,7 +243,7 @@ void TailRecovery::Take(const ScannedBatch& batch) {
   recovery_.take(batch);
 }
 
-// Without identifiers nothing tells a torn write from corruption, so the bytes are kept.
+// Nothing tells this from a torn write, but an operator may find acknowledged records in it.
 host::Task<Result<void>> TailRecovery::SetAside() {
   const std::string path =
       recovery_.folder + "/weir-set-aside-" + std::to_string(recovery_.log_end.value());

@@ -14,6 +14,8 @@
 #include "common/host/disk.h"
 #include "common/host/task.h"
 #include "storage/journal/tail.h"
+#include "storage/log/end_doubt.h"
+#include "storage/log/log.h"
 #include "storage/log/segment.h"
 #include "storage/log/segment_scan.h"
 
@@ -23,6 +25,10 @@ namespace weir::log {
 struct JournalCopies {
   journal::Tail tail;
   std::function<host::Task<Result<Bytes>>(journal::Extent)> read;
+  // It is corrupt, and may lack batches that were durable.
+  bool is_incomplete = false;
+  // As in Journal.
+  bool is_first_start = false;
 };
 
 struct SegmentRecovery {
@@ -35,6 +41,9 @@ struct SegmentRecovery {
   // The base of the next segment, or Offset::Max().
   Offset next_base;
   bool may_have_gaps = false;
+  // Kafka or an earlier version wrote the log.
+  bool is_foreign = false;
+  const LogOptions* options = nullptr;
   // It runs before any records are read.
   std::function<host::Task<Result<void>>()> prepare;
   // It adds the batch or the corrupt range to the segment and to the log's state.
@@ -45,8 +54,8 @@ struct RecoveredSegment {
   uint64_t scanned_bytes = 0;
   // It is shorter than the checkpoint says.
   bool is_short = false;
-  // Something followed the last batch that was kept.
-  bool was_truncated = false;
+  // There is some if anything followed the last batch that was kept.
+  EndDoubt end_doubt = EndDoubt::kNone;
 };
 
 // The pointers outlive the call.

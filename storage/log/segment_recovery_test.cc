@@ -114,6 +114,18 @@ TEST(RecoveryTable, EndsTheLogAtALastBatchThatTheJournalHasNotHeardOf) {
   t.ExpectHeals();
 }
 
+TEST(RecoveryTable, KeepsTheBatchesBehindACorruptOneIfTheJournalIsLost) {
+  for (const bool is_missing : {false, true}) {
+    Replica t(SizedHistory("sLLs"), {}, Flush::kJournal);
+    t.FillAndStop(Stop::kKill);
+    t.Flip(1);
+    is_missing ? t.Remove("journal") : t.Put("journal", "corrupt");
+    ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+    EXPECT_EQ(t.Reads(), ".x..");
+    t.ExpectHeals();
+  }
+}
+
 TEST(Recovery, StillReportsARangeAfterAnAppendAndAnotherCrash) {
   Replica t(SizedHistory("sLss"), {}, Flush::kJournal);
   t.Fill(3);
@@ -187,6 +199,30 @@ TEST(CorruptHeader, EndsTheLogIfNothingHasIdentifiedItsBatchYet) {
       }
     }
   }
+}
+
+TEST(CorruptHeader, IsNotBelievedIfItsIdentifierIsLostAndAnotherReplicaHasTheBatch) {
+  for (const bool compacted : {false, true}) {
+    for (const size_t byte : {kOffsetByte, kEpochByte}) {
+      Replica t(EvenHistory(7), {.has_other_replicas = true, .compacted = compacted});
+      t.FillAndStop(Stop::kKill);
+      t.history.push_back(BatchAt(7, 6, "last"));
+      t.FillAndStop(Stop::kKill);
+      t.Flip(7, byte, 4);
+      t.Remove(PathOf(IdentifiersName(Offset(0))));
+      t.Open();
+      EXPECT_EQ(t.Reads(), ".......-") << compacted << " " << byte;
+      t.ExpectHeals();
+    }
+  }
+}
+
+TEST(LostIdentifiers, CostAnOnlyReplicaNoBatch) {
+  Replica t(EvenHistory(6));
+  t.FillAndStop(Stop::kKill);
+  t.Remove(PathOf(IdentifiersName(Offset(0))));
+  t.Open();
+  EXPECT_EQ(t.Reads(), t.intact());
 }
 
 TEST(CorruptMarker, HoldsBackTheLastStableOffsetWhenTransactionsAreRebuilt) {
@@ -399,6 +435,26 @@ TEST(UnverifiedEnd, FollowsACrashAndOutlastsCleanStopsUntilItIsConfirmed) {
     t.log->ConfirmEnd();
     EXPECT_FALSE(t.log->is_end_unverified());
     EXPECT_FALSE(is_unverified_after(Stop::kClean));
+  }
+}
+
+TEST(LostJournal, IsRememberedThroughCrashesUntilTheEndIsConfirmed) {
+  for (const size_t count : {0U, 4U}) {
+    Replica t(EvenHistory(4), {}, Flush::kJournal);
+    t.Fill(count);
+    const auto may_lack_end_after = [&](Stop stop, bool loses_journal) {
+      t.StopBy(stop);
+      if (loses_journal) t.Put("journal", "corrupt");
+      EXPECT_TRUE(t.OpenAfter(stop));
+      return t.log->may_lack_end();
+    };
+    EXPECT_FALSE(may_lack_end_after(Stop::kClean, true));
+    EXPECT_FALSE(may_lack_end_after(Stop::kPowerFailure, false));
+    EXPECT_TRUE(may_lack_end_after(Stop::kPowerFailure, true));
+    EXPECT_TRUE(may_lack_end_after(Stop::kPowerFailure, false));
+    t.log->ConfirmEnd();
+    t.world.RunAll();
+    EXPECT_FALSE(may_lack_end_after(Stop::kPowerFailure, false));
   }
 }
 

@@ -106,7 +106,7 @@ std::optional<ScannedBatch> SegmentScan::Parse(uint64_t position, uint64_t limit
     if (bytes->size() < header->size()) return CorruptBatch(kCutShort);
     const auto whole = records::ParseBatch(*bytes);
     if (!whole && !PLANTED_BUG("log: a damaged batch is served")) {
-      return CorruptBatch(whole.error().message);
+      return ScannedBatch{.identifier = {.size = header->size()}, .fault = whole.error().message};
     }
   }
   return ScannedBatch{
@@ -178,11 +178,13 @@ std::optional<ScannedBatch> SegmentScan::NextUnidentified() {
     const Identifier& own = batch->identifier;
     // Only the next header reveals an offset or a leader epoch that has become too large.
     const bool jumps = own.base > at_.offset || (!options_.epochs && own.epoch > previous_epoch_);
+    batch->is_bounded = successor.base != Offset::Max();
     if (batch->is_intact() && jumps && batch->bytes.size() == own.size &&
         own.back().position < successor.position) {
       const auto both = Peek(candidate_, own.size + records::kHeaderBytes);
       if (!both) return std::nullopt;
       const auto next = records::ParseHeader(both->substr(own.size));
+      batch->is_bounded |= next.has_value();
       if (next && (next->base_offset < own.end || next->leader_epoch < own.epoch)) {
         batch->fault = "its offset or leader epoch is above that of the next batch";
       }
@@ -195,7 +197,8 @@ std::optional<ScannedBatch> SegmentScan::NextUnidentified() {
     if (fault_.empty()) fault_ = std::move(batch->fault);
     const auto indexed =
         options_.indexes ? options_.indexes->offsets.PositionAfter(candidate_) : std::nullopt;
-    candidate_ = indexed.value_or(UINT64_MAX);
+    candidate_ =
+        std::min(indexed.value_or(UINT64_MAX), own.size > 0 ? candidate_ + own.size : UINT64_MAX);
   }
   return ScannedBatch{.identifier = {.base = at_.offset,
                                      .end = std::max(back.offset, at_.offset),

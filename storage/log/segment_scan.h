@@ -4,7 +4,8 @@
 //
 // A batch has no identifier if an earlier version or Kafka wrote it, or if its slot is corrupt. It
 // then counts as intact if its checksum holds and it fits between its neighbours. Otherwise the
-// corruption extends to the next identifier or index entry. One strand only.
+// corruption extends to the next intact batch that its length or an index entry
+// points to, or to the next identifier. One strand only.
 #pragma once
 
 #include <cstddef>
@@ -36,6 +37,8 @@ struct ScannedBatch {
   // As it is stored, or else as the batch or its neighbours imply it.
   Identifier identifier;
   bool is_identified = false;
+  // It has no identifier and may begin an epoch or follow a gap, but the next batch bounds both.
+  bool is_bounded = false;
   // Set if the identifier is from the segment's own file.
   std::optional<uint64_t> slot;
   // Says why it is corrupt. Only if that is empty are the header and the bytes set.

@@ -54,14 +54,22 @@ TEST(UnidentifiedSegment, OpensWholeAndTakesAppends) {
   }
 }
 
-TEST(UnidentifiedSegment, IsCorruptUpToTheNextIndexEntry) {
-  for (const size_t byte : {kOffsetByte, kLengthByte, kEpochByte, kRecordByte}) {
+TEST(UnidentifiedSegment, IsCorruptUpToTheNextIndexEntryIfItsHeaderIs) {
+  OldReplica t;
+  for (const size_t batch : {1U, 8U, 15U}) t.ZeroHeader(batch);
+  t.Open();
+  EXPECT_EQ(t.Reads(), ".xxx....xxxx...x");
+  t.ExpectHeals();
+}
+
+TEST(UnidentifiedSegment, NoticesAFlipInAFieldThatTheChecksumOmits) {
+  for (const size_t byte : {kOffsetByte, kLengthByte, kEpochByte}) {
     for (const unsigned bit : {0U, 1U, 4U}) {
       SCOPED_TRACE(Concat("bit ", bit, " of byte ", byte));
       OldReplica t;
-      for (const size_t batch : {1U, 8U, 15U}) t.Flip(batch, byte, bit);
+      for (const size_t batch : {3U, 11U, 15U}) t.Flip(batch, byte, bit);
       t.Open();
-      EXPECT_EQ(t.Reads(), ".xxx....xxxx...x");
+      EXPECT_EQ(t.Reads(), "...x.......x...x");
       t.ExpectHeals();
     }
   }
@@ -70,9 +78,9 @@ TEST(UnidentifiedSegment, IsCorruptUpToTheNextIndexEntry) {
 TEST(UnidentifiedSegment, IsRepairedIfTwoReplicasHaveDifferentCorruptBatchesInOneRange) {
   OldReplica first;
   OldReplica second;
-  first.Flip(1);
-  first.Flip(3);
-  second.Flip(2);
+  first.ZeroHeader(1);
+  first.ZeroHeader(3);
+  second.ZeroHeader(2);
   first.Open();
   second.Open();
   for (int round = 0; round < 3; ++round) {
@@ -85,15 +93,26 @@ TEST(UnidentifiedSegment, IsRepairedIfTwoReplicasHaveDifferentCorruptBatchesInOn
   EXPECT_EQ(second.Reads(), second.intact());
 }
 
-TEST(UnidentifiedSegment, HasItsCrashedTailSetAsideFromTheFirstBadBatch) {
+TEST(UnidentifiedSegment, LosesOnlyTheBatchWhoseRecordsAreCorrupt) {
+  for (const Stop stop : {Stop::kClean, Stop::kKill}) {
+    OldReplica t(stop);
+    for (const size_t batch : {1U, 12U}) t.Flip(batch);
+    t.Open();
+    EXPECT_EQ(t.Reads(), ".x..........x...");
+    EXPECT_FALSE(t.log->may_lack_end());
+    t.ExpectHeals();
+  }
+}
+
+TEST(UnidentifiedSegment, HasItsCrashedTailSetAsideFromTheFirstBadHeader) {
   for (const Writer writer : {Writer::kEarlierVersion, Writer::kKafka}) {
     OldReplica t(Stop::kKill, writer);
     const Place place = t.PlaceOf(12);
-    t.Flip(12);
+    t.ZeroHeader(12);
     const std::string tail = t.world.Find(place.path)->substr(place.position);
     t.Open();
     EXPECT_EQ(t.Reads(), "............----");
-    EXPECT_TRUE(t.log->is_end_unverified());
+    EXPECT_TRUE(t.log->may_lack_end());
     t.ExpectHeals();
     EXPECT_EQ(t.files()[PathOf("weir-set-aside-12")], tail);
   }
@@ -101,7 +120,7 @@ TEST(UnidentifiedSegment, HasItsCrashedTailSetAsideFromTheFirstBadBatch) {
 
 TEST(UnidentifiedSegment, KeepsLaterSegmentsIfItIsCorruptAndHasNoCheckpoint) {
   OldReplica t(Stop::kKill, Writer::kKafka);
-  t.Flip(5);
+  t.ZeroHeader(5);
   t.Open();
   EXPECT_EQ(t.Reports(), ".....xxx........");
   t.ExpectHeals();
@@ -122,7 +141,7 @@ TEST(UnidentifiedSegment, HidesNoBatchForGoodIfTheScrubberFindsItCorrupt) {
   OldReplica t;
   const std::string path = PathOf(RecordsName(Offset(0)));
   const std::string intact = *t.world.Find(path);
-  t.Flip(1);
+  t.ZeroHeader(1);
   t.Open();
   t.Scrub();
   EXPECT_EQ(t.Reports(), ".xxx............");

@@ -169,6 +169,7 @@ log::LogOptions Partition::WantedOptions() const {
   log::LogOptions options = state().log;
   options.flush = state().assignment.flush;
   options.is_background = !state().assignment.isr.contains(replica_.self);
+  options.has_other_replicas = state().assignment.replicas.size() > 1;
   options.topic = id().topic;
   options.retention.end = retention_limit();
   if (remote_log()) {

@@ -8,6 +8,7 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/log/corruption_fixture.h"
+#include "storage/log/format/names.h"
 #include "tests/planted/planted_fixture.h"
 
 namespace weir::log {
@@ -54,6 +55,24 @@ std::string ReadsAfterRepair() {
   return replica.Reads();
 }
 
+std::string ReadsAfterFlipWithoutJournal() {
+  Replica replica(EvenHistory(4), {}, Flush::kJournal);
+  replica.FillAndStop(Stop::kKill);
+  replica.Flip(2);
+  replica.Remove("journal");
+  EXPECT_TRUE(replica.OpenAfter(Stop::kKill));
+  return replica.Reads();
+}
+
+std::string ReadsAfterFlipWithoutIdentifiers() {
+  Replica replica(EvenHistory(8), {.has_other_replicas = true});
+  replica.FillAndStop(Stop::kKill);
+  replica.Flip(7, kEpochByte, 4);
+  replica.Remove(PathOf(IdentifiersName(Offset(0))));
+  replica.Open();
+  return replica.Reads();
+}
+
 struct Planted {
   const char* bug;
   std::string (*reads)();
@@ -66,7 +85,10 @@ constexpr Planted kPlanted[] = {
     {"recovery: a corrupt batch ends the log", ReadsAfterFlipBetweenTwoCrashes, "..x....."},
     {"recovery: a torn batch counts as corrupt", ReadsAfterFlip<Stop::kKill, Flush::kFiles, 5>,
      ".....---"},
-    {"log: identifiers are not synced", ReadsAfterFlip<Stop::kClean, Flush::kFiles, 6>, "......x."},
+    {"recovery: a corrupt journal counts as complete", ReadsAfterFlipWithoutJournal, "..x."},
+    {"recovery: an unbounded jump is believed", ReadsAfterFlipWithoutIdentifiers, ".......-"},
+    {"log: identifiers are not synced", ReadsAfterFlip<Stop::kClean, Flush::kFiles, 6, kLengthByte>,
+     "......x."},
     {"log: identifiers outlive a truncation", ReadsAfterTruncation, "...-----"},
     {"log: offset and epoch are believed",
      ReadsAfterFlip<Stop::kClean, Flush::kJournal, 2, kOffsetByte>, "..x....."},

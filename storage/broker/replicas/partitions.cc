@@ -122,7 +122,7 @@ void Partitions::Publish(const metadata::Image& before, const metadata::Image& a
       if (!record.ReplicaOn(kept_.self())) continue;
       touched_.insert(touched_.end(), id);
       Directory* home = kept_.HomeOf(id);
-      if (home != nullptr && HasCrashed(*home)) crashed_.insert(crashed_.end(), id);
+      if (home != nullptr && has_crashed_) crashed_.insert(crashed_.end(), id);
     }
     for (Directory* directory : kept_.directories()) folders_.RemoveStrays(*directory);
   } else {
@@ -346,15 +346,8 @@ partition::Partition& Partitions::Open(const PartitionId& id, Directory& home,
   return kept_.Add(id, {&home, std::move(opened)});
 }
 
-bool Partitions::HasCrashed(Directory& directory) const {
-  return has_crashed_ || (directory.journal() && directory.journal()->has_lost_records());
-}
-
 bool Partitions::HasUnopenedCrashedLog() const {
-  if (!published_) {
-    return std::ranges::any_of(kept_.directories(),
-                               [this](Directory* directory) { return HasCrashed(*directory); });
-  }
+  if (!published_) return has_crashed_;
   return std::ranges::any_of(crashed_, [this](const PartitionId& id) {
     const Directory* home = kept_.HomeOf(id);
     return home != nullptr && home->works();

@@ -156,7 +156,6 @@ class Partitions {
   void OpenAnew(const PartitionId& id);
   // Its next opening goes on with what this one is unsure of.
   partition::Partition& Leave(const PartitionId& id);
-  bool HasCrashed(Directory& directory) const;
   bool HasUnopenedCrashedLog() const;
   void ArmUpkeep();
   void UpkeepSome();

@@ -12,7 +12,9 @@ namespace weir::journal {
 namespace {
 
 Handover HandoverFor(const Journal& journal, sharding::ShardSlot shard) {
-  Handover handover{.progress = journal.progress(), .has_lost_records = journal.has_lost_records()};
+  Handover handover{.progress = journal.progress(),
+                    .has_lost_records = journal.has_lost_records(),
+                    .is_first_start = journal.is_first_start()};
   if (PLANTED_BUG("shards: the journal's tails are not handed over")) return handover;
   for (const PartitionId& partition : journal.Unclaimed()) {
     if (shard.Owns(partition)) handover.tails.emplace(partition, journal.TailOf(partition));

@@ -63,6 +63,7 @@ struct RemoteJournal::State final : SessionEvents {
   std::map<PartitionId, Entry> entries;
   Progress progress;
   bool has_lost_records = false;
+  bool is_first_start = false;
   std::optional<Error> failure;
   Lifetime lifetime;
 };
@@ -138,6 +139,7 @@ std::weak_ptr<SessionEvents> RemoteJournal::events() const { return state_; }
 void RemoteJournal::Start(Handover handover) {
   state_->progress = handover.progress;
   state_->has_lost_records = handover.has_lost_records;
+  state_->is_first_start = handover.is_first_start;
   for (auto& [partition, tail] : handover.tails) state_->entries[partition].tail = std::move(tail);
   state_->calls =
       std::make_unique<State::Calls>(state_->here, state_->there, std::move(handover.session));
@@ -164,6 +166,8 @@ void RemoteJournal::Read(const Extent& extent, Callback<void(Result<Bytes>)> don
 }
 
 bool RemoteJournal::has_lost_records() const { return state_->has_lost_records; }
+
+bool RemoteJournal::is_first_start() const { return state_->is_first_start; }
 
 std::vector<PartitionId> RemoteJournal::Unclaimed() const {
   std::vector<PartitionId> unclaimed;

@@ -18,6 +18,7 @@ namespace weir::journal {
 struct Handover {
   Progress progress;
   bool has_lost_records = false;
+  bool is_first_start = false;
   std::map<PartitionId, Tail> tails;
   std::weak_ptr<JournalSession> session;
 };
@@ -40,6 +41,7 @@ class RemoteJournal final : public Journal {
   Tail TailOf(const PartitionId& partition) const override;
   void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override;
   bool has_lost_records() const override;
+  bool is_first_start() const override;
   std::vector<PartitionId> Unclaimed() const override;
   void Forget(const PartitionId& partition, Callback<void(Result<void>)> done) override;
   void Close(Callback<void(Result<void>)> done) override;

@@ -2,11 +2,12 @@
 // What recovery does with each batch above the recovery point. It never judges by what corrupt
 // bytes look like, only by what was recorded about them elsewhere. Pure.
 //
-//   The segment's batch   The journal's copy   Known to have been durable   Decision
-//   intact                any                  any                          keep
-//   bad                   intact               (implied)                    restore
-//   bad                   bad or none          yes, and its end is known    report as corrupt
-//   bad                   bad or none          no                           end the log
+//   The segment's batch   The journal's copy   Was it durable?    Its end is   Decision
+//   intact                any                  any                any          keep
+//   bad                   intact               (yes)              (known)      restore
+//   bad                   bad or none          yes, or no record  known        report as corrupt
+//   bad                   bad or none          yes, or no record  unknown      end the log
+//   bad                   bad or none          not recorded so    any          end the log
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,9 @@ struct BatchEvidence {
   bool has_intact_copy = false;
   // The journal names it or a later batch, or its segment is recorded as synced beyond it.
   bool was_durable = false;
-  // An identifier or the next segment says at which offset the log goes on.
+  // The journal could not say so, because it is corrupt or an earlier version has written it.
+  bool lacks_evidence = false;
+  // An identifier, the next batch or the next segment says at which offset the log goes on.
   bool has_known_end = false;
 };
 
@@ -45,7 +48,9 @@ inline RecoveryDecision Decide(const BatchEvidence& batch) {
   if (batch.was_durable || PLANTED_BUG("recovery: a torn batch counts as corrupt")) {
     return RecoveryDecision::kCorrupt;
   }
-  return RecoveryDecision::kEndLog;
+  const bool may_have_been_durable =
+      batch.lacks_evidence && !PLANTED_BUG("recovery: a corrupt journal counts as complete");
+  return may_have_been_durable ? RecoveryDecision::kCorrupt : RecoveryDecision::kEndLog;
 }
 
 }  // namespace weir::log

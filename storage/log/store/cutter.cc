@@ -241,7 +241,7 @@ host::Task<Result<void>> Cutter::CloseCleanly() {
   const std::optional<Checkpoint>& checkpoint = recovery_point_.checkpoint();
   const bool has_nothing_new = checkpoint
                                    ? *checkpoint == recovery_point_.CheckpointOf(log_.ends.end)
-                                   : log_.segments.empty() && !log_.is_end_unverified;
+                                   : log_.segments.empty() && log_.end_doubt == EndDoubt::kNone;
   if (!has_nothing_new || recovery_point_.lagging_end()) {
     auto sealed = co_await recovery_point_.Seal(log_.folds, true);
     if (!sealed) co_return sealed;

@@ -28,7 +28,7 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions},
       transaction_indexes(recovered.transaction_indexes),
       may_have_gaps(recovered.may_have_gaps),
-      is_end_unverified(recovered.is_end_unverified) {
+      end_doubt(recovered.end_doubt) {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);
   for (const SegmentPointer& segment : segments.all()) {

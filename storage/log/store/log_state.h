@@ -62,7 +62,7 @@ struct LogState {
   TransactionIndexes transaction_indexes;
   // As in Log.
   bool may_have_gaps;
-  bool is_end_unverified;
+  EndDoubt end_doubt;
   RecentBatches recent;
 
   // What is spawned holds its parts.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 
 #include "common/base/planted_bug.h"
 #include "storage/log/format/partition_metadata.h"
@@ -147,7 +148,7 @@ host::Task<Result<void>> RecoveryPoint::Roll(Folds folds) {
 host::Task<Result<void>> RecoveryPoint::CatchUp() {
   const bool lags =
       checkpoint_ && log_.segments.size() > 1 && checkpoint_->end < log_.segments.back()->base();
-  if (!lags) co_return Result<void>();
+  if (!lags && log_.end_doubt != EndDoubt::kMayLack) co_return Result<void>();
   auto sealed = co_await Seal(log_.folds, true);
   // A log on a full disk must open, so that retention can free space.
   if (!sealed && sealed.error().kind == Error::Kind::kFull) co_return Result<void>();
@@ -260,7 +261,7 @@ Checkpoint::Facts RecoveryPoint::FactsOf(const Checkpoint& checkpoint) const {
   // A log whose records are all deleted keeps its last epoch.
   epochs.TruncateTo(checkpoint.start < checkpoint.end ? checkpoint.end : checkpoint.end + 1);
   return {log_.options.topic.value_or(TopicId()), SaltOf(log_.folder), std::move(epochs),
-          log_.may_have_gaps, log_.is_end_unverified};
+          log_.may_have_gaps, log_.end_doubt};
 }
 
 // Where an older one may come back after a crash, it claims less, and does no harm.
@@ -282,6 +283,18 @@ host::Task<Result<void>> RecoveryPoint::Write(Checkpoint checkpoint, Names names
     lagging_end_.reset();
   }
   co_return wrote;
+}
+
+host::Task<void> RecoveryPoint::Refresh() {
+  co_await log_.turns.BeforeArranging();
+  if (log_.turns.IsOver() || !checkpoint_) co_return;
+  const bool has_old_doubt = checkpoint_->facts && checkpoint_->facts->end_doubt != log_.end_doubt;
+  if (!has_old_doubt && checkpoint_->damages == log_.damages.all()) co_return;
+  Turns::Busy busy(log_.turns, Work::kArrange);
+  // The next checkpoint makes up for a failure.
+  std::ignore = co_await Write(*checkpoint_, Names::kSynced);
+  busy.End();
+  Start();
 }
 
 host::Task<Result<void>> RecoveryPoint::DropIncompleteSnapshots() {

@@ -51,7 +51,8 @@ class RecoveryPoint {
   // to the next Write, which comes within `recovery_bytes` and `recovery_age`.
   host::Task<Result<void>> Roll(Folds folds);
   // Seals a log that was opened with closed segments above its recovery point. Recovery has dropped
-  // their snapshots, so deleting such a segment would lose the state of its producers.
+  // their snapshots, so deleting such a segment would lose the state of its producers. It also
+  // saves that the log may lack its end, which the next recovery could not find out again.
   host::Task<Result<void>> CatchUp();
 
   // Writes the snapshot and the transaction indexes that recovery had to do without, in a log that
@@ -61,6 +62,9 @@ class RecoveryPoint {
   // All segments as they are, and the recovery point at `end`.
   Checkpoint CheckpointOf(Offset end) const;
   host::Task<Result<void>> Write(Checkpoint checkpoint, Names names);
+  // Saves the known corruption and the doubt about the end, if they have changed, because recovery
+  // would not find them out again. It takes the turn itself.
+  host::Task<void> Refresh();
   host::Task<Result<void>> EnsureFolder();
   host::Task<Result<void>> WriteEpochs(LeaderEpochs epochs);
   // Those that the file has, and there is no need to cut.

@@ -34,30 +34,18 @@ host::Task<Result<void>> Repair::Run(BatchSource source) {
   if (std::exchange(is_running_, true)) {
     co_return weir::Fail(Error::Kind::kUnavailable, "an earlier repair is still running");
   }
-  co_await SaveDamages();
+  co_await parts_.recovery_point->Refresh();
   Result<void> outcome;
   for (const SegmentPointer& segment : std::vector(log_->segments.all())) {
     if (log_->damages.Find(segment->base(), segment->end()) == nullptr) continue;
     auto repaired = co_await RepairSegment(segment, source);
     if (outcome) outcome = std::move(repaired);
   }
-  co_await SaveDamages();
+  co_await parts_.recovery_point->Refresh();
   is_running_ = false;
   if (log_->damages.empty()) co_return Result<void>();
   if (outcome) outcome = std::unexpected(ErrorOf(log_->damages.all().front()));
   co_return outcome;
-}
-
-// Recovery does not look below the recovery point, so a restart would hide the ranges there again.
-host::Task<void> Repair::SaveDamages() {
-  co_await log_->turns.BeforeArranging();
-  const auto& saved = parts_.recovery_point->checkpoint();
-  if (log_->turns.IsOver() || !saved || saved->damages == log_->damages.all()) co_return;
-  Turns::Busy busy(log_->turns, Work::kArrange);
-  // The next repair tries again.
-  std::ignore = co_await parts_.recovery_point->Write(*saved, RecoveryPoint::Names::kSynced);
-  busy.End();
-  parts_.recovery_point->Start();
 }
 
 host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment, BatchSource source) {

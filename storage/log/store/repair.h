@@ -42,7 +42,6 @@ class Repair {
   // Finds the exact ranges around the known ones, and fails unless `source` has one of the batches.
   host::Task<Result<void>> Survey(SegmentPointer segment, BatchSource source);
   host::Task<Result<void>> Close(SegmentPointer segment);
-  host::Task<void> SaveDamages();
 
   Parts parts_;
   LogState* log_;

@@ -305,6 +305,12 @@ void Store::Repair(BatchSource source, Callback<void(Result<void>)> done) {
   log_.Spawn(repair_.Run(std::move(source)), std::move(done));
 }
 
+void Store::ConfirmEnd() {
+  // Otherwise the next crash would report the same loss again.
+  if (std::exchange(log_.end_doubt, EndDoubt::kNone) != EndDoubt::kMayLack) return;
+  log_.Spawn(recovery_point_.Refresh());
+}
+
 void Store::Abandon() {
   log_.events = nullptr;
   appender_.GiveUp();

@@ -44,8 +44,8 @@ class Store {
     return deleter_.PlanOf(rules, log_.ends.start, limit, now).start;
   }
   bool may_have_gaps() const { return log_.may_have_gaps; }
-  bool is_end_unverified() const { return log_.is_end_unverified; }
-  void ConfirmEnd() { log_.is_end_unverified = false; }
+  EndDoubt end_doubt() const { return log_.end_doubt; }
+  void ConfirmEnd();
   std::vector<ClosedSegment> ClosedSegments() const { return log_.segments.Closed(); }
 
   // Once, before anything is appended: puts what the journal has back into the files, and tells it

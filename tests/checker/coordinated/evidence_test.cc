@@ -120,6 +120,14 @@ TEST_F(TransactionsTest, OneOfUnknownOutcomeIsReadWholeOrNotAtAll) {
   EXPECT_TRUE(Found("a reader saw here/0 offset 0, but a reader missed there/0 offset 0"));
 }
 
+TEST_F(TransactionsTest, OneWhoseOffsetIsReadHasCommitted) {
+  all_.SentOffset(open_, "label");
+  all_.Committing(open_);
+  all_.ReadOffset("label");
+  Miss(here_, 0);
+  EXPECT_TRUE(Found("its offset label was read, but a reader missed here/0 offset 0"));
+}
+
 TEST_F(TransactionsTest, ARecordAndItsOffsetBelongTogether) {
   Commit();
   See(here_, 1, first_);
