@@ -11,7 +11,7 @@
 #include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/format/identifier.h"
 #include "storage/log/format/partition_metadata.h"
-#include "storage/log/scan.h"
+#include "storage/log/segment.h"
 
 namespace weir::log {
 namespace {
@@ -151,18 +151,12 @@ host::Task<Result<void>> Tidying::FinishSwap(Offset base, Offset end) {
 }
 
 host::Task<Result<Offset>> Tidying::EndOf(const FileName& records) {
-  std::string path = Path(records);
   Offset end = records.offset + 1;
-  auto file = co_await OpenFile(disk_, path, host::OpenMode::kRead);
-  if (!file) co_return std::unexpected(file.error());
-  auto size = co_await SizeOfFile(*file);
-  if (!size) co_return std::unexpected(size.error().While("reading " + path));
-  auto scanned = co_await Scan(*file, path, 0, *size,
-                               [&](const records::BatchHeader& header, uint64_t) -> std::string {
-                                 end = std::max(end, header.end_offset());
-                                 return "";
-                               });
-  if (!scanned) co_return std::unexpected(scanned.error());
+  CO_ASSIGN_OR_RETURN(SegmentScan scan, co_await ScanFile(&disk_, Path(records), Offset::Max()));
+  CO_RETURN_IF_ERROR(co_await scan.ForEach([&](const ScannedBatch& batch) {
+    if (batch.is_intact()) end = std::max(end, batch.identifier.end);
+    return true;
+  }));
   co_return end;
 }
 

@@ -104,6 +104,16 @@ host::Task<Result<SegmentScan>> OpenScan(host::Disk* disk, std::string folder,
   co_return ScanOf(folder, *segment, records, identifiers, std::move(options));
 }
 
+host::Task<Result<SegmentScan>> ScanFile(host::Disk* disk, std::string path, Offset base_max) {
+  CO_ASSIGN_OR_RETURN(FilePointer file, co_await OpenFile(*disk, path, host::OpenMode::kRead));
+  CO_ASSIGN_OR_RETURN(const uint64_t size, co_await SizeOfFile(file));
+  CO_ASSIGN_OR_RETURN(const Bytes front, co_await ReadFile(file, 0, records::kHeaderBytes));
+  const auto first = records::ParseHeader(front.view());
+  const Offset base = std::min(first ? first->base_offset : Offset(0), base_max);
+  co_return SegmentScan(path, std::move(file), IdentifierReader({path, base}), base,
+                        {size, Offset::Max()}, {});
+}
+
 std::shared_ptr<IdentifierWriter> NewIdentifierWriter(host::Disk& disk, const std::string& folder,
                                                       Offset base, uint64_t slot) {
   return std::make_shared<IdentifierWriter>(disk, folder + "/" + IdentifiersName(base),

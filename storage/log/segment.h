@@ -67,6 +67,8 @@ SegmentScan ScanOf(const std::string& folder, const Segment& segment, FilePointe
 // The same with files of its own.
 host::Task<Result<SegmentScan>> OpenScan(host::Disk* disk, std::string folder,
                                          SegmentPointer segment, ScanOptions options);
+// Of a file that is no segment yet. Its base is its first offset, or `base_max` if that is lower.
+host::Task<Result<SegmentScan>> ScanFile(host::Disk* disk, std::string path, Offset base_max);
 
 std::shared_ptr<IdentifierWriter> NewIdentifierWriter(host::Disk& disk, const std::string& folder,
                                                       Offset base, uint64_t slot);

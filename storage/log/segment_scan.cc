@@ -20,7 +20,6 @@
 #include "storage/log/files.h"
 #include "storage/log/format/identifier.h"
 #include "storage/log/identifier_reader.h"
-#include "storage/log/scan.h"
 
 namespace weir::log {
 namespace {
@@ -145,7 +144,11 @@ std::optional<ScannedBatch> SegmentScan::NextIdentified(const Identifier& identi
 std::string SegmentScan::WhyMisplaced(const records::BatchHeader& header, uint64_t position,
                                       const Identifier& successor) const {
   if (PLANTED_BUG("log: offset and epoch are believed")) return "";
-  if (std::string fault = OutOfPlace(header, base_, at_.offset); !fault.empty()) return fault;
+  if (header.base_offset < at_.offset) return "its offset goes back";
+  // Kafka's indexes have 32 bits for an offset.
+  if (header.base_offset - base_ > INT32_MAX - int64_t{header.last_offset_delta}) {
+    return "its offsets are not of this file";
+  }
   const auto indexed = options_.indexes ? options_.indexes->offsets.LastOf(position) : std::nullopt;
   const bool must_adjoin = previous_epoch_ && position == at_.position && !options_.may_have_gaps;
   if (header.end_offset() > successor.base || (indexed && *indexed != header.last_offset()) ||

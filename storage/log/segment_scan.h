@@ -92,6 +92,7 @@ class SegmentScan {
   // Of batches that were returned since then. It holds little more memory than its size.
   Bytes BytesAt(uint64_t position, size_t size) const;
   Damage DamageOf(const ScannedBatch& corrupt) const;
+  Offset base() const { return base_; }
   const std::string& path() const { return path_; }
   SectorReader& records() { return records_; }
   IdentifierReader& identifiers() { return identifiers_; }

@@ -10,7 +10,6 @@
 #include "common/records/batch.h"
 #include "storage/log/files.h"
 #include "storage/log/format/names.h"
-#include "storage/log/scan.h"
 #include "storage/log/store/replacer.h"
 
 namespace weir::log {
@@ -91,23 +90,16 @@ host::Task<Result<void>> Prepender::FindJoin(Front& front) {
   auto file = co_await OpenFile(log_.host.disk, front.path, host::OpenMode::kWrite);
   if (!file) co_return std::unexpected(file.error());
   front.file = std::move(*file);
-  const auto size = co_await SizeOfFile(front.file);
-  if (!size) co_return std::unexpected(size.error());
   front.join = front.prefix.end;
-  bool is_beyond = false;
-  const auto scanned =
-      co_await Scan(front.file, front.path, 0, *size,
-                    [&](const records::BatchHeader& header, uint64_t) -> std::string {
-                      is_beyond = header.base_offset >= front.prefix.end;
-                      if (is_beyond) return "the end of the prefix";
-                      front.join = std::max(front.join, header.end_offset());
-                      return "";
-                    });
-  if (!scanned) co_return std::unexpected(scanned.error());
-  if (!scanned->fault.empty() && !is_beyond) {
-    co_return weir::Fail(Error::Kind::kCorrupt, front.path + ": " + scanned->fault);
+  CO_ASSIGN_OR_RETURN(SegmentScan scan,
+                      co_await ScanFile(&log_.host.disk, front.path, Offset::Max()));
+  while (!scan.is_done()) {
+    CO_ASSIGN_OR_RETURN(const ScannedBatch batch, co_await scan.ReadNext());
+    if (!batch.is_intact()) co_return std::unexpected(ErrorOf(scan.DamageOf(batch)));
+    if (batch.identifier.base >= front.prefix.end) break;
+    front.join = std::max(front.join, batch.identifier.end);
+    front.prefix_bytes = batch.identifier.back().position;
   }
-  front.prefix_bytes = scanned->position;
   co_return Result<void>();
 }
 
@@ -156,44 +148,35 @@ host::Task<Result<void>> Prepender::CopyRest(Front& front) {
 }
 
 host::Task<Result<void>> Prepender::Fold(Front& front) {
-  const auto size = co_await SizeOfFile(front.file);
-  if (!size) co_return std::unexpected(size.error());
-  const auto add = [&](const records::BatchHeader& header, uint64_t) -> std::string {
-    if (!front.segment) {
-      // Recovery removes the replaced file only if it lies below the start, or within this one.
-      const bool keeps_name = front.replaced && front.replaced->base() >= front.prefix.start;
-      front.segment = std::make_shared<Segment>(
-          std::min(header.base_offset, keeps_name ? front.replaced->base() : Offset::Max()));
+  // Recovery removes the replaced file only if it lies below the start, or within this one.
+  const bool keeps_name = front.replaced && front.replaced->base() >= front.prefix.start;
+  const Offset base_max = keeps_name ? front.replaced->base() : Offset::Max();
+  CO_ASSIGN_OR_RETURN(SegmentScan scan, co_await ScanFile(&log_.host.disk, front.path, base_max));
+  if (scan.is_done()) co_return Result<void>();
+  front.segment = std::make_shared<Segment>(scan.base());
+  SegmentFold& fold = front.segment->file.fold;
+  const auto add = [&](const ScannedBatch& batch) -> Result<void> {
+    if (!batch.is_intact()) return std::unexpected(ErrorOf(scan.DamageOf(batch)));
+    const records::BatchHeader& header = batch.header;
+    if (fold.bytes + header.size() > INT32_MAX) {
+      return weir::Fail(Error::Kind::kCorrupt, front.path + " is too large");
     }
-    SegmentFold& fold = front.segment->file.fold;
-    if (std::string fault = OutOfPlace(header, fold.base, fold.end); !fault.empty()) return fault;
-    if (fold.bytes + header.size() > INT32_MAX) return "the file is too large";
-    if (header.leader_epoch < front.epochs.latest()) return "its leader epoch falls";
     front.has_gaps |= header.base_offset > (fold.bytes == 0 ? front.prefix.start : fold.end);
     if (header.base_offset < front.join && header.leader_epoch >= LeaderEpoch(0)) {
       front.epochs.Assign(header.leader_epoch, header.base_offset);
     }
     fold.Add(header, log_.options.index_interval_bytes, front.segment->indexes.get());
-    return "";
+    return {};
   };
-  const auto scanned = co_await Scan(front.file, front.path, 0, *size, add);
-  if (!scanned) co_return std::unexpected(scanned.error());
-  if (!scanned->fault.empty()) {
-    co_return weir::Fail(Error::Kind::kCorrupt, front.path + ": " + scanned->fault);
-  }
+  CO_RETURN_IF_ERROR(co_await WriteIdentifiers(
+      &log_.host.disk, &scan, log_.Path(PrefixIdentifiersName()), {log_.folder, scan.base()}, add));
   front.epochs.DropBefore(front.prefix.start);
-  if (!front.segment) co_return Result<void>();
-  SegmentFold& fold = front.segment->file.fold;
   fold.Finish(*front.segment->indexes);
   front.has_gaps |= fold.end < front.join;
   fold.end = std::max(front.join, front.replaced ? front.replaced->end() : front.join);
   front.segment->created = front.segment->file.written_at = log_.host.clock.WallNow();
   SetChecksums(*front.segment->indexes, &front.segment->file);
-  const IdentifierCodec codec(log_.folder, fold.base);
-  SegmentScan scan(front.path, front.file, IdentifierReader(codec), fold.base,
-                   {fold.bytes, fold.end}, {});
-  co_return co_await WriteIdentifiers(&log_.host.disk, &scan, log_.Path(PrefixIdentifiersName()),
-                                      codec);
+  co_return Result<void>();
 }
 
 // Whatever is written before the checkpoint does no harm to the log as it was.
