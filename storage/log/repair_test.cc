@@ -3,8 +3,10 @@
 // strings.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -247,6 +249,36 @@ TEST(Repair, RefusesBatchesThatDoNotFit) {
     EXPECT_FALSE(t.Repair([&](Offset, Offset) { return Bytes::FromString(offer); }));
     EXPECT_EQ(t.Reports(), "......x.....");
     t.ExpectHeals();
+  }
+}
+
+TEST(Repair, TakesABatchWithoutRecordsForOffsetsThatAreGivenUp) {
+  const auto placeholder = [](Offset from, Offset to, LeaderEpoch epoch) {
+    const auto delta = static_cast<int32_t>(to - from - 1);
+    const Bytes batch = records::AssembleBatch({.last_offset_delta = delta, .count = 0}, "");
+    return Stamped(batch, from.value(), epoch.value());
+  };
+  for (const auto& [first, count] : {std::pair(1, 1), {1, 2}, {5, 3}, {11, 1}}) {
+    for (const bool has_identifiers : {true, false}) {
+      SCOPED_TRACE(Concat(count, " from ", first, has_identifiers ? "" : " without identifiers"));
+      Replica t(EvenHistory(12), SmallSegments());
+      t.FillAndStop();
+      for (int i = 0; i < count; ++i) t.ZeroHeader(first + i);
+      if (!has_identifiers) t.Put(PathOf(IdentifiersName(Offset(first / 4 * 4))), "");
+      t.Open();
+      t.Scrub();
+      const auto intact_count = std::ranges::count(t.Reports(), '.');
+      ASSERT_TRUE(t.Repair([&](Offset from, Offset to) {
+        return Bytes::FromString(placeholder(from, to, t.log->epochs().EpochAt(from).value()));
+      }));
+      t.Crash();
+      t.Open();
+      t.Scrub();
+      EXPECT_TRUE(t.log->damages().empty());
+      EXPECT_EQ(HeaderOf(t.Read(first, 12).value().view()).count, 0);
+      EXPECT_EQ(std::ssize(t.Records()), intact_count);
+      EXPECT_EQ(t.log->end(), Offset(12));
+    }
   }
 }
 

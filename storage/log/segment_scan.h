@@ -93,6 +93,7 @@ class SegmentScan {
   Bytes BytesAt(uint64_t position, size_t size) const;
   Damage DamageOf(const ScannedBatch& corrupt) const;
   Offset base() const { return base_; }
+  Boundary end() const { return end_; }
   const std::string& path() const { return path_; }
   SectorReader& records() { return records_; }
   IdentifierReader& identifiers() { return identifiers_; }

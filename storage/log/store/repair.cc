@@ -2,7 +2,6 @@
 #include "storage/log/store/repair.h"
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -80,36 +79,33 @@ host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment, BatchSour
 host::Task<Result<void>> Repair::Survey(SegmentPointer segment, BatchSource source) {
   const Segments::Seen before = log_->segments.seen();
   if (log_->turns.IsOver() || !log_->segments.Contains(segment)) co_return log_->Changed();
-  Damages surveyed;
-  Damages corrupt;
-  // Nothing until the source has been asked.
-  std::optional<Result<Bytes>> answer;
-  const Offset end = segment->end();
-  for (Damage known : std::vector(log_->damages.all())) {
-    known.from = std::max(known.from, segment->base());
-    known.to = std::min(known.to, end);
-    if (!surveyed.Add(known)) continue;
+  Result<Bytes> answer;
+  bool should_ask = true;
+  for (const Damage& known : std::vector(log_->damages.all())) {
+    const Offset from = std::max(known.from, segment->base());
+    const Offset to = std::min(known.to, segment->end());
+    if (from >= to) continue;
     CO_ASSIGN_OR_RETURN(SegmentScan scan,
                         co_await parts_.files->Scan(segment, {.cache = PageCache::kBypass}));
-    CO_RETURN_IF_ERROR(co_await scan.Seek(known.from));
-    bool is_reachable = true;
+    CO_RETURN_IF_ERROR(co_await scan.Seek(from));
+    Damages corrupt;
     while (!scan.is_done()) {
       CO_ASSIGN_OR_RETURN(const ScannedBatch batch, co_await scan.ReadNext());
-      if (batch.is_intact() && batch.identifier.base >= known.to) break;
-      if (batch.is_intact()) continue;
-      Damage damage = scan.DamageOf(batch);
-      damage.from = std::max(damage.from, log_->ends.start);
-      if (!corrupt.Add(damage) || !is_reachable || (answer && *answer)) continue;
-      answer = co_await source(damage.from, damage.to);
-      is_reachable = *answer || answer->error().kind != Error::Kind::kUnavailable;
+      const Identifier& found = batch.identifier;
+      if (batch.is_intact() && found.base >= to) break;
+      if (batch.is_intact() || found.end <= log_->ends.start) continue;
+      if (!corrupt.Add(scan.DamageOf(batch)) || !should_ask) continue;
+      answer = co_await source(std::max(found.base, log_->ends.start), found.end);
+      should_ask = !answer && answer.error().kind != Error::Kind::kUnavailable;
     }
+    if (!co_await log_->IsUnchangedSince(before)) co_return log_->Changed();
+    corrupt.Remove(Offset(0), log_->ends.start);
+    // They are reported first, so that only new ones are logged.
+    for (const Damage& damage : corrupt.all()) log_->Report(damage);
+    log_->damages.Remove(from, to);
+    for (const Damage& damage : corrupt.all()) log_->damages.Add(damage);
   }
-  if (!co_await log_->IsUnchangedSince(before)) co_return log_->Changed();
-  for (const Damage& damage : corrupt.all()) log_->Report(damage);
-  for (const Damage& known : surveyed.all()) log_->damages.Remove(known.from, known.to);
-  for (const Damage& damage : corrupt.all()) log_->damages.Add(damage);
-  log_->damages.Remove(Offset(0), log_->ends.start);
-  if (answer && !*answer) co_return std::unexpected(answer->error());
+  if (!answer) co_return std::unexpected(answer.error());
   co_return Result<void>();
 }
 

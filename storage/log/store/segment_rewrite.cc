@@ -31,24 +31,27 @@ constexpr size_t kWriteBytes = 1 << 20;
 
 class SegmentRewrite {
  public:
-  SegmentRewrite(LogState* log, std::string path, BatchSource source)
-      : log_(log), source_(std::move(source)), start_(log->ends.start) {
+  SegmentRewrite(LogState* log, SegmentScan* scan, std::string path, BatchSource source)
+      : log_(log), scan_(scan), source_(std::move(source)), start_(log->ends.start) {
     fresh_.path = std::move(path);
   }
 
-  host::Task<Result<Replacement>> Run(SegmentScan* scan);
+  host::Task<Result<Replacement>> Run();
 
  private:
   uint64_t size() const { return written_bytes_ + buffer_.size(); }
   void Append(const records::BatchHeader& header, std::string_view batch);
-  host::Task<Result<void>> Replace(Identifier corrupt, SegmentScan* scan);
-  host::Task<Result<void>> KeepCorrupt(Identifier corrupt, SegmentScan* scan);
+  host::Task<Result<void>> Replace(Identifier corrupt);
+  host::Task<Result<void>> KeepCorrupt(Identifier corrupt);
+  // Gets as far as the source allows. Only a failed write is an error.
+  host::Task<Result<void>> FetchUpTo(Offset end);
   // Appends the source's first batches in [from, to), and moves `next_` behind them.
   host::Task<Result<void>> Fetch(Offset from, Offset to);
   Result<void> CheckFetched(const Bytes& batches, Offset from, Offset to) const;
   host::Task<Result<void>> Flush(size_t bytes_min);
 
   LogState* log_;
+  SegmentScan* scan_;
   BatchSource source_;
   Offset start_;
   Replacement fresh_;
@@ -59,29 +62,28 @@ class SegmentRewrite {
   Offset next_;
   // The last batch in the new file ends here.
   Offset appended_end_;
-  // The source cannot supply all that is corrupt below this offset, so it is asked batch by batch.
-  Offset refused_end_;
-  bool is_reachable_ = true;
+  // Otherwise each further request would wait for its timeout.
+  bool is_source_online_ = true;
   uint64_t corrupt_bytes_ = 0;
   uint64_t fetched_bytes_ = 0;
 };
 
-host::Task<Result<Replacement>> SegmentRewrite::Run(SegmentScan* scan) {
+host::Task<Result<Replacement>> SegmentRewrite::Run() {
   CO_ASSIGN_OR_RETURN(file_,
                       co_await OpenFile(log_->host.disk, fresh_.path, host::OpenMode::kCreate));
   CO_RETURN_IF_ERROR(co_await TruncateFile(file_, 0));
   // No replica sends deleted batches. One may have been a marker, so the other deleted ones go too.
   if (log_->folds.transactions.has_any()) next_ = start_;
-  while (!scan->is_done()) {
+  while (!scan_->is_done()) {
     if (log_->turns.IsOver()) co_return log_->Over();
-    CO_ASSIGN_OR_RETURN(const ScannedBatch batch, co_await scan->ReadNext());
+    CO_ASSIGN_OR_RETURN(const ScannedBatch batch, co_await scan_->ReadNext());
     if (!batch.is_intact()) {
       corrupt_bytes_ += batch.identifier.size;
-      CO_RETURN_IF_ERROR(co_await Replace(batch.identifier, scan));
+      CO_RETURN_IF_ERROR(co_await Replace(batch.identifier));
     } else if (batch.identifier.end > next_) {
       Append(batch.header, batch.bytes);
     }
-    if (buffer_.size() >= kWriteBytes) CO_RETURN_IF_ERROR(co_await Flush(0));
+    CO_RETURN_IF_ERROR(co_await Flush(kWriteBytes));
   }
   CO_RETURN_IF_ERROR(co_await Flush(0));
   CO_RETURN_IF_ERROR(co_await SyncFile(file_));
@@ -98,43 +100,44 @@ void SegmentRewrite::Append(const records::BatchHeader& header, std::string_view
   next_ = appended_end_ = header.end_offset();
 }
 
-host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt, SegmentScan* scan) {
+host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt) {
   next_ = std::max({next_, corrupt.base, std::min(start_, corrupt.end)});
-  while (next_ < corrupt.end && is_reachable_) {
-    const Damage* known = log_->damages.Find(next_, corrupt.end);
-    const Offset to = known != nullptr && next_ >= refused_end_
-                          ? std::clamp(known->to, corrupt.end, log_->segments.Of(next_)->end())
-                          : corrupt.end;
-    const auto fetched = co_await Fetch(next_, std::max(to, corrupt.end));
-    CO_RETURN_IF_ERROR(co_await Flush(kWriteBytes));
-    if (fetched) continue;
-    if (to > corrupt.end) {
-      refused_end_ = to;
-      continue;
-    }
-    is_reachable_ = fetched.error().kind != Error::Kind::kUnavailable;
-    break;
-  }
+  CO_RETURN_IF_ERROR(co_await FetchUpTo(corrupt.end));
   if (next_ >= corrupt.end) co_return Result<void>();
   // A range without identifiers may hide the last intact copy of a batch. Without gaps, that
-  // follows the fetched batches in both files.
-  const bool has_front = corrupt.base < appended_end_ && corrupt.position < size();
-  if (has_front && size() < corrupt.back().position && !log_->may_have_gaps) {
-    scan->MoveTo({.position = size(), .offset = next_}, scan->identifiers().passed_slots());
-    co_return Result<void>();
+  // follows the fetched batches in both files, so the scan goes on there.
+  const bool is_partly_fetched =
+      corrupt.base < appended_end_ && corrupt.position < size() && size() < corrupt.back().position;
+  if (!is_partly_fetched || log_->may_have_gaps) co_return co_await KeepCorrupt(corrupt);
+  scan_->MoveTo({.position = size(), .offset = next_}, scan_->identifiers().passed_slots());
+  co_return Result<void>();
+}
+
+host::Task<Result<void>> SegmentRewrite::FetchUpTo(Offset end) {
+  while (next_ < end && is_source_online_) {
+    // One request also covers the corrupt batches that follow, unless the source lacks some.
+    const Damage* known = log_->damages.Find(next_, end);
+    const Offset to = known != nullptr ? std::min(known->to, scan_->end().offset) : end;
+    auto fetched = co_await Fetch(next_, std::max(to, end));
+    if (!fetched && to > end) fetched = co_await Fetch(next_, end);
+    if (!fetched) {
+      is_source_online_ = fetched.error().kind != Error::Kind::kUnavailable;
+      break;
+    }
+    CO_RETURN_IF_ERROR(co_await Flush(kWriteBytes));
   }
-  co_return co_await KeepCorrupt(corrupt, scan);
+  co_return Result<void>();
 }
 
 // The bytes stay too, because a later repair may find intact batches among them.
-host::Task<Result<void>> SegmentRewrite::KeepCorrupt(Identifier corrupt, SegmentScan* scan) {
+host::Task<Result<void>> SegmentRewrite::KeepCorrupt(Identifier corrupt) {
   Identifier& lost = fresh_.lost.emplace_back(corrupt);
   lost.base = std::max(corrupt.base, appended_end_);
   lost.position = size();
   for (uint64_t at = 0; at < corrupt.size; at += kWriteBytes) {
     const size_t length = std::min<uint64_t>(kWriteBytes, corrupt.size - at);
     CO_ASSIGN_OR_RETURN(const Bytes piece,
-                        co_await scan->records().Read(corrupt.position + at, length));
+                        co_await scan_->records().Read(corrupt.position + at, length));
     buffer_ += piece.view();
     CO_RETURN_IF_ERROR(co_await Flush(kWriteBytes));
   }
@@ -197,8 +200,8 @@ host::Task<Result<void>> SegmentRewrite::Flush(size_t bytes_min) {
 
 host::Task<Result<Replacement>> RewriteSegment(LogState* log, SegmentScan* scan, std::string path,
                                                BatchSource source) {
-  SegmentRewrite rewrite(log, std::move(path), std::move(source));
-  co_return co_await rewrite.Run(scan);
+  SegmentRewrite rewrite(log, scan, std::move(path), std::move(source));
+  co_return co_await rewrite.Run();
 }
 
 }  // namespace weir::log
