@@ -7,6 +7,7 @@
 #include "storage/broker/epoch_check.h"
 #include "storage/broker/nearest_replica.h"
 #include "storage/broker/replicas/partitions.h"
+#include "storage/log/format/identifier.h"
 
 namespace weir::broker {
 namespace {
@@ -63,7 +64,8 @@ void KeptRecords::Append(AppendCommand command, AppendDone done, std::shared_ptr
   }
   if (!partition) return done(std::unexpected(partition.error()));
   if (command.origin != log::Origin::kCoordinator) {
-    auto admitted = partitions_->AdmitAppend(command.partition, command.batch.size());
+    auto admitted =
+        partitions_->AdmitAppend(command.partition, log::StoredSizeOf(command.batch.view()));
     if (!admitted) return done(std::unexpected(admitted.error()));
   }
   const Instant deadline = host_.clock.Now() + TimeoutWithinBounds(command.timeout);

@@ -84,6 +84,13 @@ TEST(Identifier, DescribesNoBatchWithAnotherOffsetLengthEpochOrChecksum) {
   }
 }
 
+TEST(StoredSize, CountsAnIdentifierForEachBatch) {
+  const std::string batches = BatchAt(0, 1, "") + BatchAt(1, 1, std::string(500, 'v'));
+  EXPECT_EQ(StoredSizeOf(batches), batches.size() + (2 * kSlot));
+  EXPECT_EQ(StoredSizeOf(batches.substr(0, 200)), 200 + (2 * kSlot));
+  EXPECT_EQ(StoredSizeOf(""), 0U);
+}
+
 // Its batches have very different numbers of offsets, which misleads an interpolation.
 class IdentifierFile : public testing::Test {
  protected:

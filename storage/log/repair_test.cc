@@ -22,6 +22,7 @@
 #include "common/records/batch_builder.h"
 #include "common/records/marker.h"
 #include "storage/log/corruption_fixture.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/format/names.h"
 #include "storage/log/log.h"
 #include "storage/log/log_fixture.h"
@@ -319,6 +320,16 @@ TEST(Repair, GivesWayToATruncationOrADeletionAtAnyStep) {
       EXPECT_FALSE(path.ends_with(".mended") || path.ends_with(".swap")) << path;
     }
   }
+}
+
+TEST(Repair, WaitsForSpaceForTheSegmentAndItsIdentifiers) {
+  CorruptReplica t({5});
+  t.world.free_bytes = (4 * (100 + IdentifierCodec::kSlotBytes) * 3 / 2) - 1;
+  const auto refused = t.RepairFromHistory();
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().kind, Error::Kind::kFull);
+  ++t.world.free_bytes;
+  EXPECT_TRUE(t.RepairFromHistory());
 }
 
 TEST(Repair, CanBeRetriedAfterAFullDisk) {

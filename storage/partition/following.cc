@@ -8,6 +8,7 @@
 
 #include "common/base/planted_bug.h"
 #include "proto/node/replication.pb.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/producer_snapshot.h"
 #include "storage/partition/proto_ids.h"
 
@@ -222,6 +223,7 @@ void Following::OnData(const node::v1::Data& data, Bytes records) {
   const Offset begin(data.offset());
   if (!replica_.rules->TakesData(epoch, data.follow_id(), begin, now)) return;
   const auto size = static_cast<int64_t>(records.size());
+  const uint64_t stored_size = log::StoredSizeOf(records.view());
   Answer<void> appended = replica_.log->AppendAsFollower(std::move(records), epoch);
   if (!appended) {
     LOG(WARNING) << replica_.id << " refuses what its leader sent: " << appended.error();
@@ -231,7 +233,7 @@ void Following::OnData(const node::v1::Data& data, Bytes records) {
   replica_.unwritten.Add({.begin = begin, .end = replica_.log->end(), .charge = size});
   streams_->Hold(*connected_, size);
   DiskRoom* const room = replica_.home.room;
-  if (room != nullptr) room->TakeFollowed(static_cast<uint64_t>(size));
+  if (room != nullptr) room->TakeFollowed(stored_size);
   if (IsThrottled()) streams_->throttle().Take(size, now);
   replica_.LocalMoved();
   replica_.rules->LeaderHighWatermark(epoch, data.follow_id(), Offset(data.high_watermark()));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/broker/moves/future_replica.h"
+#include "storage/log/format/identifier.h"
 
 #include <glog/logging.h>
 
@@ -111,7 +112,7 @@ void FutureReplica::Append(Offset from, Offset limit, Result<Bytes> batches) {
     return;
   }
   parts_.throttle.Take(static_cast<int64_t>(batches->size()), now);
-  Answer<void> appended = parts_.directory.AdmitAppend(batches->size());
+  Answer<void> appended = parts_.directory.AdmitAppend(log::StoredSizeOf(batches->view()));
   // Batches of an epoch that the source has lost since the read are truncated by a later step.
   if (appended) appended = log_->AppendAsFollower(*std::move(batches), LeaderEpoch::Max());
   if (!appended) return OnFailed({Error::Kind::kUnavailable, appended.error().message});

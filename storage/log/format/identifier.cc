@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/log/format/identifier.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -45,6 +46,17 @@ uint32_t SaltOf(std::string_view folder, Offset segment_base) {
   std::string salt(name.substr(0, name.find('.')));
   codec::Writer(&salt).Fixed(segment_base.value());
   return codec::Crc32c(salt);
+}
+
+uint64_t StoredSizeOf(std::string_view batches) {
+  uint64_t size = batches.size();
+  while (batches.size() >= records::kHeaderBytes) {
+    size += IdentifierCodec::kSlotBytes;
+    // A batch's length follows its offset.
+    const uint64_t length = codec::Reader(batches.substr(sizeof(int64_t))).Fixed<uint32_t>();
+    batches.remove_prefix(std::min<uint64_t>(records::kLengthCountsFrom + length, batches.size()));
+  }
+  return size;
 }
 
 uint32_t IdentifierCodec::ChecksumOf(std::string_view fields, uint64_t slot) const {

@@ -47,6 +47,9 @@ struct Identifier {
 // `folder` is the partition's directory. The suffix that it has during a move does not count.
 uint32_t SaltOf(std::string_view folder, Offset segment_base = Offset(0));
 
+// The disk space that these batches take in a log, with their identifiers.
+uint64_t StoredSizeOf(std::string_view batches);
+
 // A slot's checksum also covers the partition, the segment and the slot's number. Bytes that were
 // written to the wrong place are therefore no identifier.
 class IdentifierCodec {

@@ -2,6 +2,7 @@
 #include "storage/log/store/repair.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -17,6 +18,7 @@
 #include "storage/log/damage.h"
 #include "storage/log/damages.h"
 #include "storage/log/files.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/format/names.h"
 #include "storage/log/log.h"
 #include "storage/log/segment.h"
@@ -54,13 +56,7 @@ host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment, BatchSour
     log_->damages.Remove(segment->base(), segment->end());
     co_return Result<void>();
   }
-  // Filling the disk with a copy that cannot be completed would fail the other logs' writes.
-  const auto space = co_await host::Await<Result<host::Space>>(
-      [&](auto done) { log_->host.disk.Measure(std::move(done)); });
-  if (space && space->free < segment->bytes() + (segment->bytes() / 2)) {
-    co_return weir::Fail(Error::Kind::kFull, "the disk lacks the space to rewrite " +
-                                                 log_->RecordsPath(segment->base()));
-  }
+  CO_RETURN_IF_ERROR(co_await CheckSpace(segment));
   CO_RETURN_IF_ERROR(co_await Close(segment));
   const std::string path =
       log_->Path(FileName{segment->base(), FileKind::kRecords, FileStage::kMended}.ToString());
@@ -107,6 +103,18 @@ host::Task<Result<void>> Repair::Survey(SegmentPointer segment, BatchSource sour
   }
   if (!answer) co_return std::unexpected(answer.error());
   co_return Result<void>();
+}
+
+// Filling the disk with a copy that cannot be completed would fail the other logs' writes.
+host::Task<Result<void>> Repair::CheckSpace(SegmentPointer segment) {
+  CO_ASSIGN_OR_RETURN(SegmentScan scan,
+                      co_await parts_.files->Scan(segment, {.cache = PageCache::kBypass}));
+  CO_ASSIGN_OR_RETURN(const uint64_t slots, co_await scan.identifiers().CountSlots());
+  const uint64_t bytes = segment->bytes() + (slots * IdentifierCodec::kSlotBytes);
+  const auto space = co_await host::Await<Result<host::Space>>(
+      [&](auto done) { log_->host.disk.Measure(std::move(done)); });
+  if (!space || space->free >= bytes + (bytes / 2)) co_return Result<void>();
+  co_return weir::Fail(Error::Kind::kFull, "the disk lacks the space to rewrite " + scan.path());
 }
 
 // Only a closed segment below the recovery point can be replaced.

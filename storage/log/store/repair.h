@@ -41,6 +41,7 @@ class Repair {
   host::Task<Result<void>> RepairSegment(SegmentPointer segment, BatchSource source);
   // Finds the exact ranges around the known ones, and fails unless `source` has one of the batches.
   host::Task<Result<void>> Survey(SegmentPointer segment, BatchSource source);
+  host::Task<Result<void>> CheckSpace(SegmentPointer segment);
   host::Task<Result<void>> Close(SegmentPointer segment);
 
   Parts parts_;

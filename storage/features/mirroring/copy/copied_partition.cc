@@ -14,6 +14,7 @@
 #include "storage/features/mirroring/core/control_batches.h"
 #include "storage/features/mirroring/core/filters.h"
 #include "storage/features/mirroring/core/lag_caveats.h"
+#include "storage/log/format/identifier.h"
 
 namespace weir::mirror {
 namespace {
@@ -263,7 +264,7 @@ void CopiedPartition::Postpone(const SourceLog& source, WallTime sent_at, Proble
 void CopiedPartition::AppendRuns(partition::Partition& led, const Append& append,
                                  const std::shared_ptr<const void>& memory) {
   for (const Bytes& run : append.runs) {
-    Answer<void> appended = core_.partitions->AdmitAppend(id_, run.size());
+    Answer<void> appended = core_.partitions->AdmitAppend(id_, log::StoredSizeOf(run.view()));
     if (appended) appended = led.AppendMirrored(run, memory);
     if (!appended) return Fail({Causes::CAUSE_LOCAL, appended.error().message});
     control_.Appended(led.log()->end(), run.size(), core_.host.clock.Now());

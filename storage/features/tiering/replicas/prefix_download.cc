@@ -12,6 +12,7 @@
 #include "storage/features/tiering/replicas/abort_markers.h"
 #include "storage/features/tiering/replicas/replica_reads.h"
 #include "storage/features/tiering/tasks/verified_object.h"
+#include "storage/log/format/identifier.h"
 
 namespace weir::tier {
 namespace {
@@ -228,8 +229,9 @@ host::Task<Result<void>> PrefixDownload::Write(Bytes batches,
   const uint64_t size = SizeOf(pieces);
   if (size == 0) co_return Result<void>();
   // It stops well before the producers of the disk's other partitions are refused.
-  const bool has_space = directory_->free().value_or(0) >= (2 * directory_->min_free()) + size &&
-                         directory_->AdmitAppend(size);
+  const uint64_t needed = log::StoredSizeOf(batches.view());
+  const bool has_space = directory_->free().value_or(0) >= (2 * directory_->min_free()) + needed &&
+                         directory_->AdmitAppend(needed);
   if (!has_space) {
     co_return Fail(Error::Kind::kFull, directory_->path() + " is short of space: add some, or " +
                                            "move the replica to another disk");
