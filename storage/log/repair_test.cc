@@ -392,19 +392,22 @@ class MissedProducer : public CorruptReplica {
 TEST(CorruptSnapshot, IsNotBelievedIfItIsAnotherPartitions) {
   LogFixture t;
   t.Open();
+  auto other = t.Wait<Result<std::unique_ptr<Log>>>(
+      [&](auto done) { OpenLog(t.world.host(), "topics/t-1", {}, &t.events, std::move(done)); });
+  ASSERT_TRUE(other) << other.error();
   ASSERT_TRUE(t.Append(BatchFrom(1, 0, 0)));
+  ASSERT_TRUE((*other)->AppendAsLeader(BatchFrom(2, 0, 0), LeaderEpoch(1), Origin::kClient, {0}));
+  t.world.RunAll();
   t.Close();
-  t.world.MakeFolder("topics/t-1", [](const Result<void>&) {});
-  auto other = t.Wait<Result<std::unique_ptr<Log>>>([&](auto done) {
-    OpenLog(t.world.host(), "topics/t-1", {}, nullptr, InDirectory(), std::move(done));
-  });
-  ASSERT_TRUE((*other)->AppendAsFollower(Bytes::FromString(Stamped(BatchFrom(2, 0, 0), 0, 1)),
-                                         LeaderEpoch(1)));
-  ASSERT_TRUE(t.Wait<Result<void>>([&](auto done) { (*other)->Close(std::move(done)); }));
+  t.log = *std::move(other);
+  t.Close();
   const std::string name = SnapshotName(Offset(1));
-  t.Put(PathOf(name), *t.world.Find("topics/t-1/" + name));
-  t.Open();
-  EXPECT_TRUE(t.Append(BatchFrom(1, 0, 0)).value().duplicate);
+  const std::string* snapshot = t.world.Find("topics/t-1/" + name);
+  ASSERT_NE(snapshot, nullptr);
+  t.Put(PathOf(name), *snapshot);
+  ASSERT_NO_FATAL_FAILURE(t.Open());
+  const auto retried = t.Append(BatchFrom(1, 0, 0));
+  EXPECT_TRUE(retried && retried->duplicate);
 }
 
 TEST(Repair, DoesNotLetARetryOfTheRepairedBatchBeStoredAgain) {
