@@ -128,7 +128,7 @@ TEST(ReadError, OfTheWholeDiskIsNoCorruption) {
 }
 
 TEST(ReadError, ThatPassesIsNoCorruption) {
-  for (int failures = 1; failures < 20; ++failures) {
+  for (int failures = 1; failures < 64; ++failures) {
     BadSectorReplica t;
     t.Open();
     t.world.fails_read = [left = failures](const std::string& path, uint64_t, uint64_t) mutable {
