@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <string_view>
 
 #include "common/base/bytes.h"
@@ -25,14 +24,16 @@ NodeId NodeNamed(const std::string& name) {
   return NodeId(std::stoi(name.substr(name.rfind('-') + 1)));
 }
 
-// The base offset of the first intact batch that begins at `position` or later.
-std::optional<Offset> OffsetAfter(std::string_view segment, size_t position) {
+// The base offset of the first intact batch that begins at `position` or later, or else `end`.
+Offset OffsetAfter(std::string_view segment, size_t position, Offset end) {
   for (; position + records::kHeaderBytes <= segment.size(); ++position) {
     if (segment[position + records::kStampedBytes] != records::kMagic) continue;
     records::BatchRun run(Bytes::FromString(std::string(segment.substr(position))));
-    if (const auto batch = run.Next(); batch && *batch) return (*batch)->header.base_offset;
+    const auto batch = run.Next();
+    // The checksum holds also if another corruption has struck the offset.
+    if (batch && *batch && (*batch)->header.base_offset < end) return (*batch)->header.base_offset;
   }
-  return std::nullopt;
+  return end;
 }
 
 // A short or missing segment has none. The comparison of replicas finds what it lacks.
@@ -144,7 +145,7 @@ bool StorageFaults::IsStillIn(const log::Log& log, NodeId node, const CorruptSeg
   const std::string now = disk.Contents(corruption.path);
   if (from > now.size() || now.compare(from, bytes.size(), bytes) != 0) return false;
   // Nobody needs to repair what lies below the log start offset.
-  if (OffsetAfter(now, corruption.to()).value_or(log.end()) <= log.start()) return false;
+  if (OffsetAfter(now, corruption.to(), log.end()) <= log.start()) return false;
   // The bytes may be right after all: a lost write can bring intact ones back, a bit can flip
   // twice, and a truncated batch can return in the leader epoch that its corruption had claimed.
   const std::string directory = corruption.path.substr(0, corruption.path.rfind('/') + 1);

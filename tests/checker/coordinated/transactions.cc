@@ -56,6 +56,11 @@ void Transactions::Read(const Place& place, Offset from, Offset to,
   }
 }
 
+void Transactions::ReadOffset(const std::string& label) {
+  const auto sent = offsets_.find(label);
+  if (sent != offsets_.end()) ShowCommitted(sent->second, "its offset " + label + " was read");
+}
+
 void Transactions::ExpectCopied(const std::string& topic) {
   for (const auto& [place, log] : logs_) {
     if (place.name != topic) continue;

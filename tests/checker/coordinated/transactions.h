@@ -34,12 +34,17 @@ class Transactions {
   // `original`: the record of which it is to be the only copy; empty if it is none.
   Value Sent(Number number, const std::string& key, const Value& original = {});
   void Acknowledged(const Value& value, const Place& place, Offset offset);
+  // The transaction commits a group's offset, which has this label.
+  void SentOffset(Number number, const std::string& label) { offsets_.emplace(label, number); }
   // Before EndTxn is sent, and after all records are acknowledged.
   void Committing(Number number);
   void Committed(Number number);
 
   // All that a reader was handed of [from, to).
   void Read(const Place& place, Offset from, Offset to, const std::map<Offset, Value>& values);
+  // A stable OffsetFetch has returned it. Compaction may have left no other trace of its
+  // transaction.
+  void ReadOffset(const std::string& label);
   // Once it and its copies are read to their ends: each of its committed records has a copy.
   void ExpectCopied(const std::string& topic);
 
@@ -78,6 +83,7 @@ class Transactions {
   std::map<std::string, Instant> fences_;
   std::vector<Transaction> transactions_;
   std::map<Value, Record> records_;
+  std::map<std::string, Number> offsets_;
   // As they were acknowledged.
   std::map<Place, std::map<Offset, Value>> logs_;
 };

@@ -66,6 +66,7 @@ class Scribe {
   Task<bool> CommitOffset(const Member& member, Tenure tenure, Offset offset) {
     const Instant sent = agent_.now();
     offsets_.push_back(stage_.commits.Sent(tenure.place, offset, sent));
+    stage_.transactions.SentOffset(number_, offsets_.back());
     const coordinated::Bookmark bookmark{tenure.place.partition, offset, offsets_.back()};
     if (!co_await transactor_.CommitOffset(member, bookmark)) co_return false;
     stage_.owners.Confirmed(tenure, sent);
@@ -325,6 +326,7 @@ Task<std::optional<Offset>> Witness::Recall(std::string group, Topic topic,
   const auto told = co_await FetchBookmark(*this, group, topic, partition);
   if (!told) co_return std::nullopt;
   stage_.commits.Told(place, told->offset, told->metadata, newest, now());
+  stage_.transactions.ReadOffset(told->metadata);
   co_return std::max(told->offset, Offset(0));
 }
 
