@@ -188,6 +188,12 @@ class DraftedRestoration final : private Restoration {
     metadata::Partition partition = NewPartition(draft_.image(), std::move(places.back()));
     places.pop_back();
     partition.leader_epoch = LeaderEpoch(static_cast<int32_t>(epoch));
+    // The restored records lack what the original ones lacked.
+    if (metadata::RequireLevel(draft_.image(), metadata::kSuspectedLossLevel, "")) {
+      for (const auto& [from, to] : metadata::FromRecord(record).suspected_losses) {
+        partition.AddSuspectedLoss(from, to);
+      }
+    }
     new_partitions_.insert(id);
     return Add(metadata::ToRecord(id, partition));
   }
