@@ -70,11 +70,11 @@ COMMANDS = """
 # They change something, move records, or do not ask a cluster.
 OTHER_COMMANDS = re.compile(
     r"(bench|cert|check|dev|profile|generate (alerts|completion|dashboards|man))( .*)?|(.* )?"
-    r"(abort|add|add-partitions|allow|backup|cancel|create|decommission|delete|delete-offsets|deny"
-    r"|discard|discard-backups|drain|elect|failback|failover|import|init|pause|produce|promote"
-    r"|purge|reassign|rebalance|receive|recover|redrive|register|remove|reset|restore|resume"
-    r"|retire-password|scrub|seek|set|set-owner|set-password|set-replicas|skip|throttle|transfer"
-    r"|transfer-leader|trim|undrain|update|upgrade|wait)"
+    r"(abort|accept-loss|add|add-partitions|allow|backup|cancel|create|decommission|delete"
+    r"|delete-offsets|deny|discard|discard-backups|drain|elect|failback|failover|import|init|pause"
+    r"|produce|promote|purge|reassign|rebalance|receive|recover|redrive|register|remove|reset"
+    r"|restore|resume|retire-password|scrub|seek|set|set-owner|set-password|set-replicas|skip"
+    r"|throttle|transfer|transfer-leader|trim|undrain|update|upgrade|wait)"
     r"|verify|topic consume|route test|schema (check|diff)"
 )
 # They examine the input or the records that a request names.

@@ -215,6 +215,82 @@ host::Task<int> Elect(Cluster& cluster, Common common, ElectOptions options) {
   co_return code;
 }
 
+struct AcceptLossOptions {
+  std::vector<std::string> words;
+  bool all = false;
+};
+
+std::string RangesText(const auto& ranges) {
+  std::string text;
+  for (const admin::AcceptLossResponse::Range& range : ranges) {
+    text += (text.empty() ? "" : ",") + std::to_string(range.start_offset());
+    if (!range.has_end_offset()) {
+      text += "-";
+    } else if (range.end_offset() > range.start_offset() + 1) {
+      text += "-" + std::to_string(range.end_offset() - 1);
+    }
+  }
+  return text;
+}
+
+host::Task<int> AcceptLoss(Cluster& cluster, Common common, AcceptLossOptions options) {
+  if (options.all != options.words.empty()) {
+    co_return Complain("name the partitions, or use --all", kUsage);
+  }
+  auto names = co_await NamesIn(cluster, options.words);
+  if (!names) co_return Complain(names.error());
+  Listing listing({"partition", "suspected_offsets", "corrupt_offsets", "problem"});
+  int code = kOk;
+  int32_t remaining = 0;
+  for (size_t from = 0; options.all || from < names->size(); from += kNamesMost) {
+    admin::AcceptLossRequest request;
+    request.set_all(options.all);
+    for (size_t i = from; i < std::min(from + kNamesMost, names->size()); ++i) {
+      request.add_names((*names)[i]);
+    }
+    const auto [declined, answer] = co_await AskWithConsent<admin::AcceptLossResponse>(
+        cluster, common, "Partitions/AcceptLoss", request, {"Accept this loss permanently?"});
+    if (declined) co_return *declined;
+    if (!answer) co_return Complain(answer.error());
+    for (const auto& result : answer->results()) {
+      listing.Add({ShortName(result.name()), RangesText(result.suspected()),
+                   RangesText(result.corrupt()), result.problem()});
+      if (!result.problem().empty()) code = kFailed;
+    }
+    remaining = answer->remaining_count();
+    // The next call would meet the same partitions again.
+    if (options.all && (remaining == 0 || common.dry_run || code != kOk)) break;
+  }
+  Print(common, listing);
+  if (remaining > 0) {
+    Complain(std::to_string(remaining) +
+             " more partitions have a loss: name their topics, or run "
+             "this again when these are accepted");
+  }
+  co_return code;
+}
+
+void AddAcceptLoss(CLI::App* noun, Invocation& invocation) {
+  auto options = std::make_shared<AcceptLossOptions>();
+  CLI::App* accept = noun->add_subcommand(
+      "accept-loss",
+      "Give up corrupt records that have no intact copy, and clear suspected losses");
+  accept->add_option("PARTITION", options->words,
+                     "TOPIC/NUMBER, or TOPIC for all of its partitions");
+  accept->add_flag("--all", options->all, "Every partition that has a loss");
+  AddYes(accept, invocation);
+  AddDryRun(accept, invocation);
+  accept->footer(
+      "It clears the findings damaged_replica and records_may_be_lost. Intact records stay.\n"
+      "Examples:\n"
+      "  weir partition accept-loss orders/0\n"
+      "  weir partition accept-loss --all --dry-run");
+  AddFormat(accept, invocation);
+  OnCluster(accept, invocation, [options](Cluster& cluster, Common common) {
+    return AcceptLoss(cluster, common, *options);
+  });
+}
+
 struct TransferOptions {
   std::string partition;
   int32_t node = 0;
@@ -355,6 +431,7 @@ void AddPartitionCommands(CLI::App& app, Invocation& invocation) {
 
   AddElect(noun, invocation);
   AddTransferLeader(noun, invocation);
+  AddAcceptLoss(noun, invocation);
 }
 
 }  // namespace weir::cli

@@ -103,6 +103,7 @@ struct Census {
   size_t under_replicated = 0;
   size_t under_min_isr = 0;
   size_t moving = 0;
+  size_t with_suspected_loss = 0;
   size_t replicas = 0;
   size_t in_sync = 0;
   size_t led_by_preferred = 0;
@@ -113,6 +114,7 @@ struct Census {
     under_replicated += partition.is_under_replicated();
     under_min_isr += std::ssize(partition.isr) < EffectiveMinInsync(config, partition);
     moving += partition.is_moving();
+    with_suspected_loss += !partition.suspected_losses.empty();
     replicas += partition.replicas.size();
     in_sync += partition.isr.size();
     led_by_preferred += partition.leader == config.leader_racks.PreferredLeaderOf(image, partition);
@@ -165,6 +167,9 @@ void PutTopics(Sheet& sheet, const Image& image, Detail detail) {
               all.under_min_isr);
   sheet.Gauge("weir_cluster_moving_partitions", "Partitions that are being reassigned.",
               all.moving);
+  sheet.Gauge("weir_cluster_suspected_loss_partitions",
+              "Partitions that may have lost acknowledged records, until an operator accepts that.",
+              all.with_suspected_loss);
 }
 
 void PutOperations(Sheet& sheet, const Image& image) {

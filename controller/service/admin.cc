@@ -6,6 +6,7 @@
 #include "common/api/selection.h"
 #include "common/edge/request_id.h"
 #include "controller/service/admin_methods.h"
+#include "controller/service/losses/methods.h"
 #include "controller/service/moves/methods.h"
 #include "controller/service/operations/methods.h"
 #include "controller/service/security/methods.h"
@@ -28,6 +29,7 @@ host::Methods Admin::Methods(Features features) {
   methods.merge(NodeMethods(&calls_, health_));
   methods.merge(TopicMethods(&calls_, &host_.random));
   methods.merge(PartitionMethods(&calls_));
+  methods.merge(LossMethods(&calls_, host_));
   methods.merge(ConfigMethods(&calls_));
   methods.merge(FeatureMethods(&calls_));
   methods.merge(OperationMethods(&calls_));

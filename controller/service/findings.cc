@@ -432,12 +432,26 @@ std::string Legible(const std::string& bytes, size_t bytes_max) {
 
 Findings Examine(const HealthFacts& facts, const std::vector<FindProblems>& of_features) {
   Findings found;
-  for (auto* find :
-       {FindStalledMetadata, FindControllers, FindNodes, FindHalfFailures, FindDisks, FindClocks,
-        FindPartitions, FindStalledPartitions, FindSharedAddresses, FindUnreachedListeners,
-        FindMisplacedLeaders, FindSlowHandovers, FindDamagedReplicas, FindSuspectedLosses,
-        FindFailedCompactions, FindStuckStableOffsets, FindFeatures, FindMissingTopics,
-        FindSecurityProblems}) {
+  for (auto* find : {FindStalledMetadata,
+                     FindControllers,
+                     FindNodes,
+                     FindHalfFailures,
+                     FindDisks,
+                     FindClocks,
+                     FindPartitions,
+                     FindStalledPartitions,
+                     FindSharedAddresses,
+                     FindUnreachedListeners,
+                     FindMisplacedLeaders,
+                     FindSlowHandovers,
+                     FindDamagedReplicas,
+                     FindUnacceptedLosses,
+                     FindSuspectedLosses,
+                     FindFailedCompactions,
+                     FindStuckStableOffsets,
+                     FindFeatures,
+                     FindMissingTopics,
+                     FindSecurityProblems}) {
     find(facts, found);
   }
   for (const FindProblems find : of_features) find(facts, found);

@@ -96,6 +96,35 @@ class HealthOf : public testing::Test {
 
 TEST_F(HealthOf, AClusterThatIsWellSaysNothing) { EXPECT_EQ(Told(), ""); }
 
+TEST_F(HealthOf, ACorruptReplicaNamesItsRangesAndCountsTheRest) {
+  node::v1::HealthReport& report = facts_.reports.emplace_back();
+  report.set_node_id(2);
+  auto& damaged = *report.add_damaged_replicas();
+  damaged.set_topic_id(kOrders.ToBytes());
+  damaged.set_start_offset(3);
+  damaged.set_end_offset(4);
+  node::v1::OffsetSpan& later = *damaged.add_later_ranges();
+  later.set_start_offset(10);
+  later.set_end_offset(20);
+  damaged.set_unlisted_range_count(2);
+  EXPECT_THAT(Told(), testing::HasSubstr("at the offsets 3, 10 to 19 and in 2 more ranges, "));
+  EXPECT_THAT(Told(), testing::EndsWith("weir partition accept-loss orders/0\n"));
+}
+
+TEST_F(HealthOf, SuspectedLossesAreNamedForTwentyPartitionsAndCountedForTheRest) {
+  ChangePartition([](metadata::Partition& partition) {
+    partition.AddSuspectedLoss(Offset(5), Offset(8));
+    partition.AddSuspectedLoss(Offset(30), std::nullopt);
+  });
+  EXPECT_THAT(Told(),
+              testing::StartsWith(
+                  "? records_may_be_lost topics/orders/partitions/0: orders/0 may have lost "
+                  "acknowledged records at the offsets 5 to 7, 30 and above, "));
+  const metadata::Partition partition = *facts_.image.partitions.Find(kFirst);
+  for (int i = 1; i < 23; ++i) facts_.image.partitions.Set({kOrders, PartitionIndex(i)}, partition);
+  EXPECT_THAT(Told(), testing::HasSubstr("accept-loss orders/19\n? records_may_be_lost : 3 more "));
+}
+
 TEST_F(HealthOf, ACertificateIsDueInItsLastFortnightOrItsLastFifth) {
   constexpr int64_t kHour = 3'600'000;
   auto* certificate = facts_.security.emplace_back().add_certificates();

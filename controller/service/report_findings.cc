@@ -8,9 +8,11 @@
 #include <string>
 
 #include "common/base/strings.h"
+#include "common/consent/plan.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/mirror.h"
 #include "common/metadata/topic_name.h"
+#include "controller/service/losses/assessment.h"
 #include "controller/service/report_entries.h"
 
 namespace weir::service {
@@ -104,6 +106,17 @@ void AddMissing(const std::string& topic, const std::set<std::string>& clients,
   AddFinding(findings, Finding::SEVERITY_WARNING, "missing_topic", "topics/" + topic, message);
 }
 
+std::string CorruptOffsets(const HealthReport::DamagedReplica& damaged) {
+  std::vector<CorruptRange> ranges = {
+      {Offset(damaged.start_offset()), Offset(damaged.end_offset())}};
+  for (const node::v1::OffsetSpan& span : damaged.later_ranges()) {
+    ranges.push_back({Offset(span.start_offset()), Offset(span.end_offset())});
+  }
+  const int more = damaged.unlisted_range_count();
+  if (more == 0) return OffsetsText(ranges);
+  return OffsetsText(ranges) + " and in " + consent::Counted(more, "more range");
+}
+
 }  // namespace
 
 void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings) {
@@ -143,12 +156,12 @@ void FindDamagedReplicas(const HealthFacts& facts, Findings& findings) {
       const auto partition = HostedPartition(facts.image, report, damaged);
       if (!partition) continue;
       std::ostringstream message;
-      message << "node " << report.node_id() << " cannot read " << *partition << " from offset "
-              << damaged.start_offset() << " to before " << damaged.end_offset()
+      message << "node " << report.node_id() << " cannot read " << *partition << " at the offsets "
+              << CorruptOffsets(damaged)
               << ", because its copy is corrupt. It repairs that from an intact replica, so bring "
-                 "back any node that may have one. If none has, weir records delete gives up these "
-                 "records and all earlier ones, provided that cleanup.policy includes delete. If "
-                 "they are not committed, stop the node and run weir partition elect --unclean";
+                 "back any node that may have one. If none has, give up these records with weir "
+                 "partition accept-loss "
+              << *partition;
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "damaged_replica", ResourceName(*partition),
                  message);
     }
@@ -170,6 +183,31 @@ void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
                  ResourceName(*partition), message);
     }
   }
+}
+
+void FindUnacceptedLosses(const HealthFacts& facts, Findings& findings) {
+  // A lost journal can affect thousands, which would crowd out all other findings.
+  constexpr int64_t kNamedMax = 20;
+  int64_t count = 0;
+  for (const auto& [id, record] : facts.image.partitions) {
+    if (record.suspected_losses.empty() || ++count > kNamedMax) continue;
+    const decide::PartitionName partition{facts.image.topics.Find(id.topic)->name, id.index};
+    std::ostringstream message;
+    message << partition << " may have lost acknowledged records at the offsets "
+            << OffsetsText(record.suspected_losses)
+            << ", and gives those offsets out again, so a consumer that had passed them can miss "
+               "new records. Produce what is missing again, and then clear this finding with weir "
+               "partition accept-loss "
+            << partition;
+    AddFinding(findings, Finding::SEVERITY_WARNING, "records_may_be_lost", ResourceName(partition),
+               message);
+  }
+  if (count <= kNamedMax) return;
+  std::ostringstream message;
+  message << consent::Counted(count - kNamedMax, "more partition")
+          << " may have lost acknowledged records. List their offsets with weir partition "
+             "accept-loss --all --dry-run";
+  AddFinding(findings, Finding::SEVERITY_WARNING, "records_may_be_lost", "", message);
 }
 
 void FindFailedCompactions(const HealthFacts& facts, Findings& findings) {

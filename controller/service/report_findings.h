@@ -13,7 +13,9 @@ void FindStuckStableOffsets(const HealthFacts& facts, Findings& findings);
 void FindSlowHandovers(const HealthFacts& facts, Findings& findings);
 // "damaged_replica".
 void FindDamagedReplicas(const HealthFacts& facts, Findings& findings);
-// "leader_lacks_records" and "records_may_be_lost".
+// "records_may_be_lost", from the metadata.
+void FindUnacceptedLosses(const HealthFacts& facts, Findings& findings);
+// "leader_lacks_records".
 void FindSuspectedLosses(const HealthFacts& facts, Findings& findings);
 // "compaction_failing".
 void FindFailedCompactions(const HealthFacts& facts, Findings& findings);

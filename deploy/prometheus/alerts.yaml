@@ -199,6 +199,14 @@ groups:
           summary: "{{ $value }} replicas on {{ $labels.instance }} have corrupt data that could not be repaired."
           runbook: docs/operations/alerts.md#weirreplicadamaged
 
+      - alert: WeirRecordsMayBeLost
+        expr: weir_cluster_suspected_loss_partitions > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions may have lost acknowledged records."
+          runbook: docs/operations/alerts.md#weirrecordsmaybelost
+
       - alert: WeirCompactionFailing
         expr: increase(weir_compaction_failures_total[15m]) > 0
         for: 30m

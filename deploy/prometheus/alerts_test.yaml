@@ -280,6 +280,17 @@ tests:
         eval_time: 35m
         exp_samples: [{labels: '{instance="n1", severity="critical"}', value: 1}]
 
+  - name: WeirRecordsMayBeLost
+    interval: 1m
+    input_series:
+      - {series: 'weir_cluster_suspected_loss_partitions{instance="c1"}', values: 0x9 2x10}
+    alert_rule_test:
+      - {alertname: WeirRecordsMayBeLost, eval_time: 10m, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate) (ALERTS{alertname="WeirRecordsMayBeLost", alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{labels: '{instance="c1", severity="critical"}', value: 1}]
+
   - name: WeirCompactionFailing
     interval: 1m
     input_series:

@@ -11,6 +11,7 @@
 #include "common/edge/refusal_status.h"
 #include "proto/node/replication.pb.h"
 #include "storage/partition/partition.h"
+#include "storage/partition/placeholders.h"
 #include "storage/partition/proto_ids.h"
 #include "storage/partition/words.h"
 
@@ -51,14 +52,21 @@ void Healer::Heal(const PartitionId& id) {
   ServeNext();
 }
 
-std::map<PartitionId, log::Damage> Healer::Unrepaired(size_t count_max) const {
-  std::map<PartitionId, log::Damage> unrepaired;
+void Healer::GiveUp(const PartitionId& id, AcceptedLoss loss) {
+  Ward& ward = wards_[id];
+  Conclude(id, ward.accepted, "a later request has replaced this one");
+  ward.accepted = std::move(loss);
+  ward.backoff = {};
+  Heal(id);
+}
+
+std::vector<PartitionId> Healer::Unrepaired(size_t count_max) const {
+  std::vector<PartitionId> unrepaired;
   for (const auto& [id, ward] : wards_) {
     if (unrepaired.size() == count_max) break;
     const Partition* partition = find_(id);
     if (partition == nullptr || !partition->is_open()) continue;
-    const std::vector<log::Damage>& damages = partition->log()->damages();
-    if (!damages.empty()) unrepaired.emplace(id, damages.front());
+    if (!partition->log()->damages().empty()) unrepaired.push_back(id);
   }
   return unrepaired;
 }
@@ -89,9 +97,12 @@ void Healer::Begin() {
   }
   const log::Damage damage = log->damages().front();
   if (partition->shared_log().IsUploaded(damage)) return Discard(*partition, damage);
-  log->Repair(std::bind_front(Fetch, std::weak_ptr(self_), round_),
+  accepted_ = std::exchange(wards_.at(*present_).accepted, std::nullopt);
+  log->Repair(std::bind_front(Supply, std::weak_ptr(self_), round_),
               InRound([this](const Result<void>& repaired) {
-                repaired ? Begin() : Later(repaired.error().message);
+                if (!repaired) return Later(repaired.error().message);
+                Conclude(*present_, accepted_, "its log was closed");
+                Begin();
               }));
 }
 
@@ -103,12 +114,38 @@ void Healer::Discard(Partition& partition, const log::Damage& damage) {
                                  }));
 }
 
+Partition* Healer::PartitionIn(const std::weak_ptr<Healer*>& healer, uint64_t round) {
+  const auto alive = healer.lock();
+  return alive && (*alive)->round_ == round ? (*alive)->find_(*(*alive)->present_) : nullptr;
+}
+
+host::Task<Result<Bytes>> Healer::Supply(std::weak_ptr<Healer*> healer, uint64_t round, Offset from,
+                                         Offset to) {
+  // The log, for as long as this round gives something up in the epoch that it was accepted in.
+  const auto accepting_log = [&]() -> log::Log* {
+    Partition* partition = PartitionIn(healer, round);
+    if (partition == nullptr || !partition->leads()) return nullptr;
+    const std::optional<AcceptedLoss>& accepted = (*healer.lock())->accepted_;
+    const bool holds = accepted && partition->shared_log().epoch() == accepted->epoch;
+    return holds ? partition->settled_log() : nullptr;
+  };
+  auto fetched = co_await Fetch(healer, round, from, to);
+  if (fetched || accepting_log() == nullptr) co_return fetched;
+  const log::Damage* lost = (*healer.lock())->accepted_->ranges.Find(from, from + 1);
+  // With kUnavailable, the log would not ask for the ranges behind this one.
+  if (lost == nullptr) co_return Fail(Error::Kind::kCorrupt, fetched.error().message);
+  to = std::min(to, lost->to);
+  CO_ASSIGN_OR_RETURN(
+      const auto aborted,
+      co_await host::Await<Result<std::vector<log::AbortedTransaction>>>(
+          [&](auto done) { accepting_log()->FindAborted(from, to, std::move(done)); }));
+  if (accepting_log() == nullptr) co_return fetched;
+  co_return Placeholders(*accepting_log(), from, to, aborted);
+}
+
 host::Task<Result<Bytes>> Healer::Fetch(std::weak_ptr<Healer*> healer, uint64_t round, Offset from,
                                         Offset to) {
-  const auto find = [&]() -> Partition* {
-    const auto alive = healer.lock();
-    return alive && (*alive)->round_ == round ? (*alive)->find_(*(*alive)->present_) : nullptr;
-  };
+  const auto find = [&] { return PartitionIn(healer, round); };
   Error failure{Error::Kind::kUnavailable, "no other replica is known to hold it now"};
   const auto epoch = find() ? find()->shared_log().epoch() : std::nullopt;
   if (!epoch) co_return std::unexpected(failure);
@@ -170,7 +207,24 @@ void Healer::Copy(NodeId holder, LeaderEpoch epoch, Offset from, Offset to,
       });
 }
 
+void Healer::Conclude(const PartitionId& id, std::optional<AcceptedLoss>& loss,
+                      const std::string& why_not) {
+  if (!loss) return;
+  const Partition* partition = find_(id);
+  const auto is_accepted = [&](const log::Damage& damage) {
+    return loss->ranges.Find(damage.from, damage.to) != nullptr;
+  };
+  Answer<void> answer;
+  if (partition == nullptr || !partition->is_open() ||
+      std::ranges::any_of(partition->log()->damages(), is_accepted)) {
+    answer = Refuse(ErrorCode::kKafkaStorageError, why_not);
+  }
+  AnswerLater<Answer<void>>(host_.strand, std::move(loss->done), std::move(answer));
+  loss.reset();
+}
+
 void Healer::Later(const std::string& complaint) {
+  Conclude(*present_, accepted_, complaint);
   Ward& ward = wards_.at(*present_);
   ward.backoff = std::clamp(ward.backoff * 2, kBackoff, kBackoffMax);
   ward.due = host_.clock.Now() + ward.backoff;
@@ -183,6 +237,7 @@ void Healer::Later(const std::string& complaint) {
 }
 
 void Healer::Leave() {
+  Conclude(*present_, wards_.at(*present_).accepted, "its log is not open");
   wards_.erase(*present_);
   ++round_;
   present_.reset();

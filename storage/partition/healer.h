@@ -11,13 +11,16 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "common/base/error_code.h"
 #include "common/base/ids.h"
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "proto/node/replication.pb.h"
 #include "storage/log/damage.h"
+#include "storage/log/damages.h"
 
 namespace weir::partition {
 
@@ -25,6 +28,14 @@ class Partition;
 
 class Healer {
  public:
+  // An operator has accepted the loss of these ranges, which no replica had in `epoch`.
+  struct AcceptedLoss {
+    LeaderEpoch epoch;
+    log::Damages ranges;
+    // It succeeds if none of them is corrupt any more.
+    Callback<void(Answer<void>)> done;
+  };
+
   // `cluster`, `find` and `endpoint_of` as for LeaderFeeds and FollowerStreams.
   Healer(host::Host host, std::function<ClusterId()> cluster,
          std::function<Partition*(const PartitionId&)> find,
@@ -34,11 +45,13 @@ class Healer {
 
   // Something of it is damaged.
   void Heal(const PartitionId& id);
+  // On the leader. The next repair writes placeholders for what no other replica supplies.
+  void GiveUp(const PartitionId& id, AcceptedLoss loss);
 
   // Of which something is, as far as is known.
   size_t ailing() const { return wards_.size(); }
-  // The first damaged range of each, for at most `count_max` of them.
-  std::map<PartitionId, log::Damage> Unrepaired(size_t count_max) const;
+  // At most `count_max` of them. Their logs are open.
+  std::vector<PartitionId> Unrepaired(size_t count_max) const;
   // Bytes that were mended since the start.
   uint64_t mended_bytes() const { return mended_bytes_; }
 
@@ -51,16 +64,26 @@ class Healer {
     Duration backoff{};
     // As it was said last, so that it is not said again and again.
     std::string complaint;
+    // It waits for the next round.
+    std::optional<AcceptedLoss> accepted;
   };
 
   void ServeNext();
   void Begin();
   void Discard(Partition& partition, const log::Damage& damage);
-  // A log::BatchSource, which asks one replica after the other.
+  // A log::BatchSource: Fetch, and then placeholders for a loss that is accepted.
+  static host::Task<Result<Bytes>> Supply(std::weak_ptr<Healer*> healer, uint64_t round,
+                                          Offset from, Offset to);
+  // Null once the round is over.
+  static Partition* PartitionIn(const std::weak_ptr<Healer*>& healer, uint64_t round);
+  // Asks one replica after the other.
   static host::Task<Result<Bytes>> Fetch(std::weak_ptr<Healer*> healer, uint64_t round, Offset from,
                                          Offset to);
   void Copy(NodeId holder, LeaderEpoch epoch, Offset from, Offset to,
             Callback<void(Result<Bytes>)> done);
+  // Responds to `loss`, if there is one, and clears it.
+  void Conclude(const PartitionId& id, std::optional<AcceptedLoss>& loss,
+                const std::string& why_not);
   // The present ward is left for now.
   void Later(const std::string& complaint);
   void Leave();
@@ -74,6 +97,8 @@ class Healer {
   const std::function<std::optional<host::Endpoint>(NodeId)> endpoint_of_;
   std::map<PartitionId, Ward> wards_;
   std::optional<PartitionId> present_;
+  // What this round gives up.
+  std::optional<AcceptedLoss> accepted_;
   uint64_t round_ = 0;
   uint64_t mended_bytes_ = 0;
   // When the next ward is due, or an answer overdue.

@@ -11,6 +11,7 @@
 #include "storage/grpc/log_service.h"
 #include "storage/internal_client/leader_service.h"
 #include "storage/internal_client/record_counter.h"
+#include "storage/shard/corrupt_range_service.h"
 #include "storage/shard/scrape.h"
 #include "storage/shard/shard_core.h"
 
@@ -34,6 +35,7 @@ host::Methods CorePeerMethods(const Shard& shard, const std::vector<Shard*>& sha
   host::Methods methods = grpc_edge::CoordinationMethods(with);
   methods.merge(grpc_edge::HangingTransactionMethods(with, std::move(monitors)));
   methods.merge(LoadMethods(core.host, core.node->node_id(), shards));
+  methods.merge(CorruptRangeMethods(&shard, shards));
   methods.merge(InternalClientMethods({core.host.strand, *core.records}));
   methods.merge(RecordCounterMethods(core.host, core.records));
   return methods;

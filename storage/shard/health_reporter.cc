@@ -43,12 +43,21 @@ void AddStableOffsets(const coordinator::StableOffsetMonitor& monitor, HealthRep
   }
 }
 
-void AddDamagedReplicas(const partition::Healer& healer, HealthReport& report) {
-  for (const auto& [id, damage] : healer.Unrepaired(kPartitionsMax)) {
+void AddDamagedReplicas(const HealthReporter::Sources& sources, HealthReport& report) {
+  constexpr size_t kRangesMax = 10;
+  for (const PartitionId& id : sources.healer.Unrepaired(kPartitionsMax)) {
+    const std::vector<log::Damage>& damages = sources.partitions.Find(id)->log()->damages();
     HealthReport::DamagedReplica* out = report.add_damaged_replicas();
     partition::PutId(id, out);
-    out->set_start_offset(damage.from.value());
-    out->set_end_offset(damage.to.value());
+    out->set_start_offset(damages.front().from.value());
+    out->set_end_offset(damages.front().to.value());
+    for (const log::Damage& damage : damages | std::views::take(kRangesMax) | std::views::drop(1)) {
+      node::v1::OffsetSpan* span = out->add_later_ranges();
+      span->set_start_offset(damage.from.value());
+      span->set_end_offset(damage.to.value());
+    }
+    out->set_unlisted_range_count(static_cast<int32_t>(damages.size()) - 1 -
+                                  out->later_ranges_size());
   }
 }
 
@@ -173,7 +182,7 @@ HealthReport HealthReporter::Collect() {
     partition::PutId(id, report.add_slow_handovers());
     if (std::cmp_equal(report.slow_handovers_size(), kPartitionsMax)) break;
   }
-  AddDamagedReplicas(sources_.healer, report);
+  AddDamagedReplicas(sources_, report);
   AddSuspectedLosses(sources_, report);
   AddStalledPartitions(report);
   for (const auto& directory : sources_.directories.all()) {

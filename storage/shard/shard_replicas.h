@@ -71,7 +71,7 @@ class ShardReplicas final : public partition::PartitionHooks {
 
   broker::Partitions& partitions() const { return *partitions_; }
   partition::LeaderFeeds& feeds() const { return *feeds_; }
-  const partition::Healer& healer() const { return *healer_; }
+  partition::Healer& healer() const { return *healer_; }
   const broker::Scrubber& scrubber() const { return *scrubber_; }
 
  private:

@@ -415,6 +415,7 @@ std::vector<Method> AllMethods(const std::string& controller, const std::string&
                            "Partitions/ElectLeaders",
                            "Partitions/ReassignPartitions",
                            "Partitions/CancelReassignments",
+                           "Partitions/AcceptLoss",
                            "Features/ListFeatures",
                            "Features/UpgradeFeature"}) {
     methods.push_back({node + ":9292", std::string("/weir.admin.v1.") + name});

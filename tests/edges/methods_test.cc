@@ -41,6 +41,7 @@
 #include "storage/internal_client/record_counter.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
+#include "storage/shard/corrupt_range_service.h"
 #include "tests/sim/world.h"
 
 namespace weir {
@@ -99,6 +100,7 @@ class Methods : public testing::Test {
     host::Methods methods = grpc_edge::CoordinationMethods({});
     methods[node::v1::Replication::kFollow.name] = feeds_.Method();
     methods[node::v1::Replication::kCopy.name] = healer_.Method();
+    methods.merge(storage::CorruptRangeMethods(nullptr, {}));
     methods.merge(failover::WatchMethods(NodeId(1)));
     methods.merge(storage::RecordCounterMethods(host_, nullptr));
     methods.merge(route::RoutingMethods({}));

@@ -119,6 +119,8 @@ const std::vector<std::string>& PureFolders() {
       "controller/features/routes/core",
       "controller/features/tiering/core",
       "controller/raft",
+      "controller/service/losses/assessment.cc",
+      "controller/service/losses/assessment.h",
       "storage/broker/share",
       "storage/compaction/core",
       "storage/internal_client/batch",

@@ -26,7 +26,7 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   Ends& ends = log_.ends;
   CHECK_GE(header.base_offset, ends.end);
   CHECK_EQ(SizeOf(pieces), header.size());
-  log_.may_have_gaps |= header.base_offset > ends.end;
+  log_.may_have_gaps |= header.base_offset > ends.end || header.count == 0;
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
   pending.is_essential = std::exchange(is_first_, false) || header.base_offset > ends.end ||
                          header.leader_epoch != log_.folds.epochs.latest();

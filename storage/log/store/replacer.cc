@@ -184,6 +184,7 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
     log_.may_have_gaps |= batch.identifier.base > std::max(fold.end, log_.ends.start);
     AddToFold(batch, log_.options.index_interval_bytes, latest, fold, *segment->indexes);
     if (!batch.is_intact()) return {};
+    log_.may_have_gaps |= batch.header.count == 0;
     const auto marker = records::MarkerIn(batch.header, batch.bytes.substr(records::kHeaderBytes));
     if (marker && !marker->commits) aborts->push_back(batch.header.base_offset);
     return {};

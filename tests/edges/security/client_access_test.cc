@@ -117,6 +117,7 @@ TEST_F(ClientAccess, OneAclIsEnoughAsInKafka) {
       {"admin.v1.Topics/AddPartitions", Operation::kAlter, kPayroll},
       {"admin.v1.Partitions/ListPartitions", Operation::kDescribe, kPayroll},
       {"admin.v1.Partitions/ReassignPartitions", Operation::kAlter, all},
+      {"admin.v1.Partitions/AcceptLoss", Operation::kAlter, all},
       {"admin.v1.Configs/GetConfigs", Operation::kDescribeConfigs, kPayroll},
       {"admin.v1.Configs/UpdateConfigs", Operation::kAlterConfigs, kPayroll},
       {"admin.v1.Groups/GetGroup", Operation::kDescribe, group},

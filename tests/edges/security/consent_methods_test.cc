@@ -61,16 +61,13 @@ const std::set<std::string> kDestroyNothing = {
     "Users/UpdateCredentials",
 };
 
-// These need a Kafka client, a second cluster or a damaged bucket, so their effects are tested in
+// These need a Kafka client, a second cluster or corrupt records, so their effects are tested in
 // tests/kafka, tests/mirroring, tests/tiering and tests/cluster.
 const std::set<std::string> kDestroyElsewhere = {
-    "Mirrors/DeleteMirror",
-    "Mirrors/FailBackMirror",
-    "Mirrors/FailOverMirror",
-    "Mirrors/UpdateMirror",
-    "Restores/DiscardBackups",
-    "Tiering/DiscardLostRecords",
-    "Transactions/AbortHangingTransactions",
+    "Mirrors/DeleteMirror",          "Mirrors/FailBackMirror",
+    "Mirrors/FailOverMirror",        "Mirrors/UpdateMirror",
+    "Partitions/AcceptLoss",         "Restores/DiscardBackups",
+    "Tiering/DiscardLostRecords",    "Transactions/AbortHangingTransactions",
     "Transactions/AbortTransaction",
 };
 

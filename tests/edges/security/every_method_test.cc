@@ -200,7 +200,8 @@ TEST_F(EveryMethod, AdmitsANodeOnlyIfNodesCallIt) {
   const Names at_node = Admitted("a-node", kInternalPort);
   for (const auto& [method, is_stream] : served_.at(kInternalPort)) {
     if (method.starts_with("/grpc.")) continue;
-    EXPECT_TRUE(at_node.contains(method.substr(method.rfind('.') + 1))) << method;
+    const bool is_for_controllers = method.contains(".CorruptRanges/");
+    EXPECT_NE(at_node.contains(method.substr(method.rfind('.') + 1)), is_for_controllers) << method;
   }
   for (const std::string& method : Admitted("a-node", kClientPort)) {
     EXPECT_TRUE(at_node.contains(method)) << method;
@@ -217,7 +218,8 @@ TEST_F(EveryMethod, AdmitsAControllerOnlyIfControllersCallIt) {
                                "Whereabouts/Watch",
                                "HealthReports/GetControllerDisk",
                                "HealthReports/ReportSecurity"};
-  const Names at_internal_port = {"Load/GetLoad", "Audit/Append"};
+  const Names at_internal_port = {"Load/GetLoad", "Audit/Append", "CorruptRanges/DescribeReplicas",
+                                  "CorruptRanges/GiveUp"};
   const Names at_client_port = {"Load/GetLoad", "Witness/Testify"};
   EXPECT_EQ(Admitted("a-controller", ControllerPort()), kOpenToAll + at_controller);
   EXPECT_EQ(Admitted("a-controller", kInternalPort), kOpenToAll + at_internal_port);

@@ -225,6 +225,14 @@ spec:
       for: 15m
       labels:
         severity: critical
+    - alert: WeirRecordsMayBeLost
+      annotations:
+        runbook: docs/operations/alerts.md#weirrecordsmaybelost
+        summary: '{{ $value }} partitions may have lost acknowledged records.'
+      expr: weir_cluster_suspected_loss_partitions > 0
+      for: 1m
+      labels:
+        severity: critical
     - alert: WeirCompactionFailing
       annotations:
         runbook: docs/operations/alerts.md#weircompactionfailing
