@@ -54,7 +54,7 @@ struct LogOptions {
   bool flush = true;
   // No producer waits for it, as for a replica that is catching up. Its large writes then yield.
   bool is_background = false;
-  // A batch that recovery cannot verify is then left to the other replicas.
+  // They can supply a batch that is corrupt here, or that recovery cannot verify.
   bool has_other_replicas = false;
   // The topic is compacted now. Whether offsets are missing is a property of the log.
   bool compacted = false;

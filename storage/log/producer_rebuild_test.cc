@@ -104,6 +104,38 @@ TEST_F(ProducerRebuild, IncludesARepairedBatchAfterAnotherIsDeleted) {
   EXPECT_EQ(LastStable(), Offset(6));
 }
 
+TEST_F(ProducerRebuild, DelaysARetryWhileAnotherReplicaMayHaveTheOriginal) {
+  options.has_other_replicas = true;
+  Write("pip");
+  CloseWithoutSnapshot();
+  Corrupt(1);
+  Open();
+  const auto retry = [&] {
+    return log->AppendAsLeader(BatchFrom(2, 0, 0), LeaderEpoch(1), Origin::kKafkaClient, {0});
+  };
+  EXPECT_EQ(retry().error().code, ErrorCode::kNotLeaderOrFollower);
+  Repair(1);
+  EXPECT_EQ(retry().error().code, ErrorCode::kNotLeaderOrFollower);
+  Settle();
+  EXPECT_TRUE(retry().value().duplicate);
+}
+
+TEST_F(ProducerRebuild, DelaysNoWriteIfNoOtherReplicaHasTheBatch) {
+  for (const bool has_other_replicas : {false, true}) {
+    options.has_other_replicas = has_other_replicas;
+    if (!has_other_replicas) {
+      Write("pip");
+      CloseWithoutSnapshot();
+      Corrupt(1);
+    }
+    Open();
+    if (has_other_replicas) Settle();
+    const Bytes batch = BatchFrom(has_other_replicas ? 7 : 8, 0, 0);
+    EXPECT_TRUE(log->AppendAsLeader(batch, LeaderEpoch(1), Origin::kKafkaClient, {0}));
+    Close();
+  }
+}
+
 TEST_F(ProducerRebuild, PassesCorruptHeadersBelowTheLogStart) {
   Write("ppppptap");
   ASSERT_TRUE(DeleteBefore(5));

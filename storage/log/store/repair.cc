@@ -44,6 +44,7 @@ host::Task<Result<void>> Repair::Run(BatchSource source) {
   }
   co_await parts_.recovery_point->Refresh();
   is_running_ = false;
+  was_refused_ = !outcome && outcome.error().kind == Error::Kind::kCorrupt;
   if (log_->damages.empty()) co_return Result<void>();
   if (outcome) outcome = std::unexpected(ErrorOf(log_->damages.all().front()));
   co_return outcome;

@@ -36,6 +36,8 @@ class Repair {
 
   // As Log::Repair.
   host::Task<Result<void>> Run(BatchSource source);
+  // In the last run, the source responded that it lacks the batches too.
+  bool was_refused() const { return was_refused_; }
 
  private:
   host::Task<Result<void>> RepairSegment(SegmentPointer segment, BatchSource source);
@@ -47,6 +49,7 @@ class Repair {
   Parts parts_;
   LogState* log_;
   bool is_running_ = false;
+  bool was_refused_ = false;
 };
 
 }  // namespace weir::log

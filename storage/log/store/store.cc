@@ -106,10 +106,12 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
 
 Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
                                                      Origin origin) const {
+  // This may be the retry of a batch that the producer state lacks, and that a repair brings back.
+  const bool awaits_repair = log_.options.has_other_replicas && !repair_.was_refused();
   if (origin != Origin::kCoordinator && header.producer_id >= ProducerId(0) &&
-      transactions().is_unsure() && log_.damages.empty()) {
+      transactions().has_missed() && (log_.damages.empty() || awaits_repair)) {
     return Refuse(ErrorCode::kNotLeaderOrFollower,
-                  "the log is repaired, and has yet to rebuild its producer state; try again");
+                  "the log has yet to rebuild its producer state after a corruption; try again");
   }
   // A coordinator never writes anything twice, and so has no sequences. A route's have gaps.
   if (origin == Origin::kCoordinator || origin == Origin::kRoute) return std::nullopt;
