@@ -149,7 +149,7 @@ host::Task<Result<Bytes>> Healer::Fetch(std::weak_ptr<Healer*> healer, uint64_t 
   Error failure{Error::Kind::kUnavailable, "no other replica is known to hold it now"};
   const auto epoch = find() ? find()->shared_log().epoch() : std::nullopt;
   if (!epoch) co_return std::unexpected(failure);
-  for (const NodeId holder : find()->shared_log().HoldersOf(from, to)) {
+  for (const NodeId holder : find()->shared_log().HoldersOf(from)) {
     Healer* self = *healer.lock();
     self->timer_.Set(self->host_.clock.Now() + kRoundMax);
     auto copied = co_await host::Await<Result<Bytes>>(

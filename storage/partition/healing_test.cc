@@ -259,7 +259,8 @@ TEST_F(Healing, OnlyALogThatIsKnownToBeTheSameIsAsked) {
   EXPECT_EQ(refusal_of(2, epoch, 3, 5), ErrorCode::kNone);
   EXPECT_EQ(refusal_of(2, LeaderEpoch(epoch.value() + 1), 3, 5), ErrorCode::kUnknownLeaderEpoch);
   EXPECT_EQ(refusal_of(2, LeaderEpoch(epoch.value() - 1), 3, 5), ErrorCode::kFencedLeaderEpoch);
-  EXPECT_EQ(refusal_of(2, epoch, 3, kRecords + 1), ErrorCode::kOffsetOutOfRange);
+  EXPECT_EQ(refusal_of(2, epoch, 3, kRecords + 1), ErrorCode::kNone);
+  EXPECT_EQ(refusal_of(2, epoch, kRecords, kRecords + 1), ErrorCode::kOffsetOutOfRange);
   EXPECT_EQ(refusal_of(2, epoch, 5, 5), ErrorCode::kOffsetOutOfRange);
   cluster.Kill(1);
   cluster.Kill(3);

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/partition/shared_log.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "storage/partition/words.h"
 
 namespace weir::partition {
 
-std::vector<NodeId> SharedLog::HoldersOf(Offset from, Offset to) const {
+std::vector<NodeId> SharedLog::HoldersOf(Offset offset) const {
   if (!epoch()) return {};
-  if (replica_.rules->leads()) return replica_.rules->HoldersOf(from, to);
+  if (replica_.rules->leads()) return replica_.rules->HoldersOf(offset, offset + 1);
   return {replica_.rules->assignment().leader};
 }
 
@@ -37,9 +38,9 @@ std::optional<Refusal> SharedLog::WhyNotCopied(LeaderEpoch in, Offset from, Offs
                    "the leader epoch here is " + std::to_string(shared->value())};
   }
   const log::Log& log = *replica_.log;
-  if (from >= log.start() && from < to && to <= log.written()) return std::nullopt;
+  if (from >= log.start() && from < std::min(to, log.written())) return std::nullopt;
   return Refusal{ErrorCode::kOffsetOutOfRange,
-                 Text("offsets ", from, " to ", to, " are not all here: the log has ", log.start(),
+                 Text("offsets ", from, " to ", to, " are not here: the log has ", log.start(),
                       " to ", log.written())};
 }
 
@@ -49,12 +50,18 @@ void SharedLog::CopyFor(LeaderEpoch in, Offset from, Offset to, size_t max_bytes
     return AnswerLater<Answer<Bytes>>(replica_.host.strand, std::move(done),
                                       std::unexpected(std::move(*refusal)));
   }
+  // A leader's corrupt range can reach beyond what was committed, and so beyond this log.
+  const bool has_all = to <= replica_.log->written();
   replica_.log->Read(
-      from, to, max_bytes,
-      lifetime_.Bind([this, in, done = std::move(done)](Result<Bytes> read) mutable {
+      from, std::min(to, replica_.log->written()), max_bytes,
+      lifetime_.Bind([this, in, has_all, done = std::move(done)](Result<Bytes> read) mutable {
         if (!read) return done(Refuse(ErrorCode::kKafkaStorageError, read.error().message));
         if (epoch() != in) {
           return done(Refuse(ErrorCode::kNotLeaderOrFollower, "another leads meanwhile"));
+        }
+        // No batches would mean that compaction has removed the whole range.
+        if (read->empty() && !has_all) {
+          return done(Refuse(ErrorCode::kOffsetOutOfRange, "the log ends within the range"));
         }
         done(std::move(*read));
       }));

@@ -18,8 +18,8 @@ class SharedLog {
 
   // In which it is shared; nothing where that is not known.
   std::optional<LeaderEpoch> epoch() const { return replica_.shared_epoch(); }
-  // The nodes whose logs hold [from, to) as this one does, or did.
-  std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
+  // The nodes whose logs hold `offset` as this one does, or did.
+  std::vector<NodeId> HoldersOf(Offset offset) const;
   // Whether the bucket has the damaged records, so that the log can do without its own copy.
   bool IsUploaded(const log::Damage& damage) const;
   // Deletes the local log up to the end of a damage that IsUploaded.
