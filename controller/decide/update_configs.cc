@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 
+#include "common/base/planted_bug.h"
 #include "common/metadata/apply.h"
 #include "common/metadata/client_metrics_config.h"
 #include "common/metadata/group_config.h"
@@ -17,10 +18,10 @@ namespace {
 
 using metadata::Durability;
 
-// Eligible leaders were eligible under the old minimum: with a leader at work they may have missed
-// what is committed under the new one. What was eligible while the page cache was enough may have
-// lost it since. They are forgotten before the new values hold. False if some are left for the next
-// part.
+// Eligible leaders have all that was committed only while the ISR is below the minimum: a leader
+// whose ISR meets the new one commits without them. What was eligible while the page cache was
+// enough may have lost it since. They are forgotten before the new values hold. False if some are
+// left for the next part.
 bool ForgetEligible(Draft& draft, const metadata::Image& wanted,
                     const std::optional<TopicId>& only) {
   const metadata::Image before = draft.image();
@@ -30,11 +31,12 @@ bool ForgetEligible(Draft& draft, const metadata::Image& wanted,
     if ((only && id.topic != *only) || known.eligible_leaders.empty()) continue;
     const metadata::ElectionConfig& was = old_configs.Of(before, id.topic);
     const metadata::ElectionConfig& is = new_configs.Of(wanted, id.topic);
-    bool has_new_minimum =
-        metadata::EffectiveMinInsync(is, known) != metadata::EffectiveMinInsync(was, known);
+    const bool commits = known.leader != kNoNode &&
+                         (std::ssize(known.isr) >= metadata::EffectiveMinInsync(is, known) ||
+                          PLANTED_BUG("unsure: any new minimum ends the wait"));
     bool was_cached = was.durability != Durability::kFlush;
     bool is_flushed = is.durability == Durability::kFlush;
-    bool may_lack = (was_cached && is_flushed) || (known.leader != kNoNode && has_new_minimum);
+    bool may_lack = (was_cached && is_flushed) || commits;
     if (!may_lack) continue;
     if (draft.is_full()) return false;
     metadata::Partition changed = known;
