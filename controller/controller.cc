@@ -74,7 +74,7 @@ Controller::Controller(host::Host host, quorum::QuorumLog& log, ControllerConfig
       decide::MetadataMachine(config_.id, service::MigrationsOf(service::AllFeatures())), late_log_,
       observers_, [strand = &host_.strand](Task0 task) { strand->Post(std::move(task)); });
   sessions_->Serve(machine_.get());
-  upkeep_->Serve(machine_.get(), sessions_.get());
+  upkeep_->Serve(machine_.get(), sessions_.get(), [this] { return health_->CorruptReplicas(); });
   stepper_->Serve(machine_.get());
   internal_replication_->Serve(machine_.get());
   admin_ = std::make_unique<service::Admin>(

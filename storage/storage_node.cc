@@ -607,6 +607,14 @@ void StorageNode::AskIsr(uint64_t session, const node::v1::ChangeIsr& ask) {
   if (session == sessions_) session_->ChangeIsr(ask);
 }
 
+void StorageNode::ReportLogs(uint64_t session, const node::v1::LogReports& reports) {
+  if (session == sessions_) session_->ReportLogs(reports);
+}
+
+void StorageNode::OnLogVerdicts(const node::v1::LogVerdicts& verdicts) {
+  TellAll([verdicts](Shard& shard) { shard.replicas().HearVerdicts(verdicts); });
+}
+
 void StorageNode::FailReplica(const PartitionId& id, LeaderEpoch epoch, bool is_lost) {
   session_->FailReplica(id, epoch, is_lost);
 }

@@ -146,6 +146,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   void OnOutdated(const DirectoryId& directory) override;
   void OnImage(const metadata::Image& before, const metadata::Image& after) override;
   void OnIsrRefused(PartitionId partition, PartitionEpoch epoch, const Refusal& refusal) override;
+  void OnLogVerdicts(const node::v1::LogVerdicts& verdicts) override;
   void OnClusterTime(const host::ClusterTime& time) override;
   bool Admits(const metadata::Image& snapshot) override { return witness_->Admits(snapshot); }
   void OnCutOff(bool is_cut_off) override;
@@ -161,6 +162,7 @@ class StorageNode final : public session::SessionEvents, public ShardEvents {
   // ShardEvents.
   void ImageApplied(size_t shard, LogIndex index) override;
   void AskIsr(uint64_t session, const node::v1::ChangeIsr& ask) override;
+  void ReportLogs(uint64_t session, const node::v1::LogReports& reports) override;
   void FailReplica(const PartitionId& partition, LeaderEpoch epoch, bool is_lost) override;
   void RoomChanged(const DirectoryId& id, const broker::RoomLeft& left) override {
     disks_.RoomChanged(id, left);

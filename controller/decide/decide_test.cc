@@ -129,6 +129,7 @@ std::string Show(const Outcome& outcome) {
     std::string operator()(const TokenChanged&) const { return "token changed"; }
     std::string operator()(const RemoteLogsCommitted&) const { return "committed"; }
     std::string operator()(const MirrorSynced&) const { return "synced"; }
+    std::string operator()(const LogsCompared&) const { return "compared"; }
     std::string operator()(const DrainStepped& o) const {
       std::ostringstream out;
       out << o.replicas_left << " replicas left, " << o.moving << " moving, " << o.stuck

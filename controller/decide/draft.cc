@@ -37,6 +37,7 @@ ElectionRules RulesUnder(const metadata::ElectionConfig& config, const metadata:
            !image.nodes.Find(id)->is_draining();
   };
   const bool avoids_drains = degraded.empty() || std::ranges::any_of(partition.isr, is_fit);
+  rules.degraded = degraded;
   rules.is_draining = [&image, avoids_drains, degraded = std::move(degraded)](NodeId id) {
     const metadata::Node* node = image.nodes.Find(id);
     return (avoids_drains && node != nullptr && node->is_draining()) ||

@@ -3,6 +3,7 @@
 // a decision sees what the parts before it have done. A value.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "common/metadata/apply.h"
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/features.h"
+#include "common/metadata/leader_racks.h"
 #include "common/metadata/records.h"
 #include "controller/decide/commands.h"
 #include "controller/decide/elect.h"

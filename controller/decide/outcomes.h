@@ -117,6 +117,11 @@ struct MirrorSynced {
   bool is_partial = false;
   bool operator==(const MirrorSynced&) const = default;
 };
+struct LogsCompared {
+  // In the order of the reports: its leader may serve.
+  std::vector<bool> is_confirmed;
+  bool operator==(const LogsCompared&) const = default;
+};
 // Decided as asked, or it was so already.
 struct Decided {
   // What carries it out, where that takes a while.
@@ -131,7 +136,7 @@ struct DecidedInPart {
 using Outcome =
     std::variant<Decided, DecidedInPart, NodeRegistered, TopicCreated, TopicDeleted, IsrChanged,
                  ProducerIdsAllocated, PartitionsAdded, LeadersElected, DrainStepped, AclsDeleted,
-                 TokenChanged, RemoteLogsCommitted, MirrorSynced>;
+                 TokenChanged, RemoteLogsCommitted, MirrorSynced, LogsCompared>;
 
 inline metadata::OperationId OperationOf(const Outcome& outcome) {
   const auto* decided = std::get_if<Decided>(&outcome);

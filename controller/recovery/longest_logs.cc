@@ -2,15 +2,10 @@
 #include "controller/recovery/longest_logs.h"
 
 #include "common/era/era.h"
-#include "common/metadata/topic_config.h"
+#include "controller/decide/draft.h"
+#include "controller/decide/log_reports.h"
 
 namespace weir::recovery {
-namespace {
-
-// Who is only a little late may have what was acknowledged by a leader alone.
-constexpr Duration kPatience = std::chrono::seconds(10);
-
-}  // namespace
 
 std::optional<LongestLog> LongestLogs::Heard(const metadata::Image& image, const PartitionId& id,
                                              NodeId node, LogEnd end, Instant now) {
@@ -18,23 +13,17 @@ std::optional<LongestLog> LongestLogs::Heard(const metadata::Image& image, const
   const metadata::Node* speaker = image.nodes.Find(node);
   if (!partition || !speaker || !era::AwaitsLongestLog(image, *partition)) return std::nullopt;
   Comparison& comparison = comparisons_.try_emplace(id, Comparison{now, {}}).first->second;
-  comparison.said[node] = {speaker->epoch, end};
+  comparison.said[node] = {
+      .node = node, .node_epoch = speaker->epoch, .end = end.end, .last_epoch = end.last_epoch};
 
-  std::optional<NodeId> longest;
-  int32_t unknown = 0;
-  for (const metadata::Replica& replica : partition->replicas) {
-    const metadata::Node* known = image.nodes.Find(replica.node);
-    const auto said = comparison.said.find(replica.node);
-    const bool has_spoken = said != comparison.said.end() && known && known->is_active() &&
-                            known->epoch == said->second.life && known->Offers(replica.directory);
-    if (!has_spoken || partition->IsOutdated(replica.node)) ++unknown;
-    if (has_spoken && (!longest || said->second.end > comparison.said.at(*longest).end))
-      longest = replica.node;
-  }
-  if (unknown >= metadata::EffectiveMinInsync(image, id, *partition)) return std::nullopt;
-  if (unknown > 0 && now < comparison.begun + kPatience) return std::nullopt;
-  std::optional<LongestLog> found;
-  if (longest) found = {*longest, comparison.said.at(*longest).end.last_epoch};
+  metadata::LogReport report{.waited = now - comparison.begun};
+  for (const auto& [replica, log] : comparison.said) report.followers.push_back(log);
+  decide::DropStaleLogs(image, report);
+  decide::ElectionRules rules = decide::RulesFor(image, id, *partition);
+  rules.logs = &report;
+  const NodeId longest = decide::ChooseLeader(*partition, rules).leader;
+  if (longest == kNoNode) return std::nullopt;
+  const LongestLog found{longest, comparison.said.at(longest).last_epoch};
   comparisons_.erase(id);
   return found;
 }

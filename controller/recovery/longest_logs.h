@@ -8,14 +8,13 @@
 
 #include "common/base/time.h"
 #include "common/metadata/image.h"
+#include "common/metadata/log_report.h"
 
 namespace weir::recovery {
 
-// A later epoch counts before more records: its leader had all that was committed.
 struct LogEnd {
   LeaderEpoch last_epoch;
   Offset end;
-  auto operator<=>(const LogEnd&) const = default;
 };
 
 struct LongestLog {
@@ -25,19 +24,14 @@ struct LongestLog {
 
 class LongestLogs {
  public:
-  // The node that is to lead, once all replicas have spoken; or, after a while, once those that
-  // have not are too few to have acknowledged anything among themselves.
+  // The node that is to lead, once enough replicas have spoken for decide::ChooseLeader.
   std::optional<LongestLog> Heard(const metadata::Image& image, const PartitionId& id, NodeId node,
                                   LogEnd end, Instant now);
 
  private:
-  struct Said {
-    NodeEpoch life;
-    LogEnd end;
-  };
   struct Comparison {
     Instant begun;
-    std::map<NodeId, Said> said;
+    std::map<NodeId, metadata::ReplicaLog> said;
   };
 
   std::map<PartitionId, Comparison> comparisons_;

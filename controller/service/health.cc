@@ -70,6 +70,18 @@ void Health::OnPublished(const metadata::Image&, const metadata::Image& after, m
   if (voters_ != after.voters) voters_ = after.voters;
 }
 
+Upkeep::Replicas Health::CorruptReplicas() {
+  Upkeep::Replicas corrupt;
+  for (const node::v1::HealthReport& report : reports_.Current(host_.clock.Now())) {
+    for (const auto& replica : report.damaged_replicas()) {
+      const PartitionId id{TopicId::FromBytes(replica.topic_id()).value_or(TopicId()),
+                           PartitionIndex(replica.partition())};
+      corrupt.emplace(id, NodeId(report.node_id()));
+    }
+  }
+  return corrupt;
+}
+
 void Health::OnInactive() {
   settled_.Forget();
   reports_ = {};

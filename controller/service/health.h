@@ -47,6 +47,7 @@ class Health : public machine::MachineObserver<metadata::Image> {
   // Of a cluster that is now as `image` says; this controller leads `quorum`.
   void Find(const metadata::Image& image, const quorum::Quorum& quorum,
             Callback<void(Findings)> found);
+  Upkeep::Replicas CorruptReplicas();
   decide::Clocks::Comparison CompareClocks() const { return sessions_->clocks().Compare(); }
   ControllerDisks& controller_disks() const { return *controller_disks_; }
   // As the node says it; null: it does not.

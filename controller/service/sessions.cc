@@ -10,6 +10,7 @@
 #include "common/edge/methods.h"
 #include "controller/decide/decisions.h"
 #include "controller/service/isr_batcher.h"
+#include "controller/service/log_verdicts.h"
 #include "controller/service/pushed.h"
 #include "controller/service/registration.h"
 #include "controller/stops/node_stops.h"
@@ -132,6 +133,7 @@ void Sessions::Session::OnMessage(Bytes bytes) {
   if (message.has_allocate_producer_ids()) sessions_->AllocateProducerIds(*this);
   if (message.has_stop()) sessions_->AskedToStop(self, message.stop());
   if (message.has_log_ends()) sessions_->CompareLogs(*this, message.log_ends());
+  if (message.has_log_reports()) sessions_->ElectByLogs(self, message.log_reports());
   if (message.has_fail_directory()) sessions_->FailDirectory(*this, message.fail_directory());
   if (message.has_fail_replica()) sessions_->FailReplica(*this, message.fail_replica());
 }
@@ -499,6 +501,16 @@ void Sessions::CompareLogs(const Session& session, const node::v1::LogEnds& ends
   LOG(WARNING) << "after the recovery, the longest logs of " << command.leaders.size()
                << " partitions lead";
   Submit(command);
+}
+
+void Sessions::ElectByLogs(const std::shared_ptr<Session>& session,
+                           const node::v1::LogReports& reports) {
+  Ask(CommandFor(session->node, session->epoch, reports),
+      lifetime_.Bind([session, reports](const MetadataDriver::Told& told) {
+        node::v1::FromController message;
+        *message.mutable_log_verdicts() = VerdictsOn(reports, told.answer);
+        session->Send(message);
+      }));
 }
 
 bool Sessions::WantsToStop(NodeId node) const {

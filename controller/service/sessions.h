@@ -91,6 +91,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   void FailDirectory(Session& session, const node::v1::FailDirectory& failed);
   void FailReplica(Session& session, const node::v1::FailReplica& failed);
   void CompareLogs(const Session& session, const node::v1::LogEnds& ends);
+  void ElectByLogs(const std::shared_ptr<Session>& session, const node::v1::LogReports& reports);
   void AskedToStop(const std::shared_ptr<Session>& session, const node::v1::Stop& stop);
   bool AllWantToStop() const;
   void StopNode(const std::shared_ptr<Session>& session);

@@ -132,12 +132,15 @@ void Upkeep::TimeReached() {
 void Upkeep::Balance() {
   std::vector<PartitionId> due = imbalance_.Due(host_.clock.Now());
   if (!metadata::ReturnsToPreferredLeaders(machine_->committed())) return;
-  const size_t deferred = std::erase_if(due, [this](const PartitionId& id) {
+  const Replicas corrupt = due.empty() ? Replicas() : corrupt_replicas_();
+  const size_t deferred = std::erase_if(due, [&](const PartitionId& id) {
     const metadata::Image& image = machine_->committed();
     const metadata::Partition* partition = image.partitions.Find(id);
     if (partition == nullptr) return false;
     const NodeId preferred =
         metadata::LeaderRacks(image, id.topic).PreferredLeaderOf(image, *partition);
+    // It would hand over again within seconds.
+    if (corrupt.contains({id, preferred})) return true;
     // A handover stops writes until the partition's replicas have learned of it.
     return sessions_->WantsToStop(preferred) ||
            std::ranges::any_of(partition->isr,
@@ -145,7 +148,7 @@ void Upkeep::Balance() {
   });
   LOG_IF(INFO, deferred > 0)
       << "leadership of " << deferred
-      << " partitions stays for now: a replica is stopping or lags in the metadata";
+      << " partitions stays for now: a replica is corrupt, is stopping or lags in the metadata";
   if (due.empty()) return;
   LOG(INFO) << "leadership of " << due.size() << " partitions goes back to preferred replicas";
   SubmitWhole(machine_, host_, decide::BalanceLeaders{std::move(due)},

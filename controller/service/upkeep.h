@@ -5,7 +5,10 @@
 // on a controller that is not active. One strand.
 #pragma once
 
+#include <functional>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "common/host/deadline_timer.h"
 #include "common/host/host.h"
@@ -21,8 +24,12 @@ class Upkeep : public machine::MachineObserver<metadata::Image> {
  public:
   explicit Upkeep(host::Host host) : host_(host), timer_(host.strand, [this] { TimeReached(); }) {}
 
+  using Replicas = std::set<std::pair<PartitionId, NodeId>>;
+
   // Before the machine runs; both outlive this.
-  void Serve(MetadataDriver* machine, const Sessions* sessions) {
+  void Serve(MetadataDriver* machine, const Sessions* sessions,
+             std::function<Replicas()> corrupt_replicas) {
+    corrupt_replicas_ = std::move(corrupt_replicas);
     machine_ = machine;
     sessions_ = sessions;
   }
@@ -54,6 +61,7 @@ class Upkeep : public machine::MachineObserver<metadata::Image> {
   host::Host host_;
   MetadataDriver* machine_ = nullptr;
   const Sessions* sessions_ = nullptr;
+  std::function<Replicas()> corrupt_replicas_;
   bool active_ = false;
   decide::Imbalance imbalance_;
   decide::FailedDirectories failed_directories_;

@@ -10,6 +10,7 @@
 #include "common/records/batch_builder.h"
 #include "common/records/record_reader.h"
 #include "storage/partition/replication_service.h"
+#include "tests/cluster/election_model.h"
 
 namespace weir::partition {
 namespace {
@@ -79,8 +80,8 @@ void PartitionCluster::Node::AskIsr(const node::v1::ChangeIsr& ask) {
   cluster->world_.After(milliseconds(1), [c = cluster, id = id, ask] { c->Decide(id, ask); });
 }
 
-void PartitionCluster::Node::Resign(const PartitionId&, LeaderEpoch in) {
-  cluster->world_.After(milliseconds(1), [c = cluster, in] { c->Relieve(in); });
+void PartitionCluster::Node::ReportLogs(const PartitionId&, const replica::ReportLogs& sent) {
+  cluster->world_.After(milliseconds(1), [c = cluster, id = id, sent] { c->Compare(id, sent); });
 }
 
 PartitionCluster::PartitionCluster(Options options) : options_(options), world_(options.seed) {
@@ -192,12 +193,15 @@ void PartitionCluster::Elect() {
   if (record.leader != before) record.leader_epoch = record.leader_epoch + 1;
 }
 
-void PartitionCluster::Relieve(LeaderEpoch epoch) {
-  replica::Assignment& record = state_.assignment;
-  if (epoch != record.leader_epoch || record.isr.size() < 2) return;
-  record.isr.erase(std::exchange(record.leader, kNoNode));
-  Elect();
-  Publish();
+void PartitionCluster::Compare(int reporter, const replica::ReportLogs& sent) {
+  if (!is_up(reporter)) return;
+  const bool is_tiered = state_.remote_log && state_.remote_log->is_active;
+  const cluster::Verdict verdict =
+      cluster::ElectByReport(state_.assignment, sent.report, is_tiered);
+  if (verdict.has_elected) Publish();
+  node(reporter).host.strand.Post([node = nodes_.at(reporter), id = sent.report_id, verdict] {
+    node->partition.HearVerdict(id, verdict.is_confirmed);
+  });
 }
 
 void PartitionCluster::Publish() {

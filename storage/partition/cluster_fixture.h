@@ -42,11 +42,13 @@ class PartitionCluster {
     ~Node() override;
 
     void AskIsr(const node::v1::ChangeIsr& ask) override;
-    void Resign(const PartitionId&, LeaderEpoch in) override;
+    void ReportLogs(const PartitionId&, const replica::ReportLogs& sent) override;
     void HighWatermarkRaised(const PartitionId& which, Offset to) override;
     void LeadershipChanged(const PartitionId& which, std::optional<LeaderEpoch> leads) override;
     void Failed(const PartitionId&, const Error& error) override { failure = error; }
-    void Damaged(const PartitionId& which) override { healer.Heal(which); }
+    void Damaged(const PartitionId& which) override {
+      if (cluster->heals_) healer.Heal(which);
+    }
 
     PartitionCluster* const cluster;
     const int id;
@@ -94,6 +96,8 @@ class PartitionCluster {
   void SetThrottle(int64_t as_leader, int64_t as_follower);
   // The controller is away: nobody is granted anything.
   void SetGranting(bool grants) { grants_ = grants; }
+  // Corruption that is found from now on is repaired, or is not.
+  void SetHealing(bool heals) { heals_ = heals; }
   // Any other change of the partition's metadata.
   void Change(const std::function<void(PartitionState&)>& change) {
     change(state_);
@@ -135,7 +139,7 @@ class PartitionCluster {
   void Publish();
   void Tell(int id);
   void Elect();
-  void Relieve(LeaderEpoch epoch);
+  void Compare(int reporter, const replica::ReportLogs& sent);
   void Decide(int asker, const node::v1::ChangeIsr& ask);
 
   const Options options_;
@@ -144,6 +148,7 @@ class PartitionCluster {
   int64_t leader_rate_ = ByteRate::kUnlimited;
   int64_t follower_rate_ = ByteRate::kUnlimited;
   bool grants_ = true;
+  bool heals_ = true;
   int64_t last_node_epoch_ = 0;
   std::set<int> fenced_;
   std::map<int, Node*> nodes_;

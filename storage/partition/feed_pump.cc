@@ -54,7 +54,10 @@ FeedPump::FeedPump(host::Host host, std::shared_ptr<host::Stream> stream,
 
 void FeedPump::Begin(Feed& feed, Partition& partition) {
   feed.is_fed = true;
-  SendNews(feed, partition);
+  feed.told = NewsOf(partition);
+  node::v1::FromLeader message = NewsMessage(feed.name, feed.told);
+  message.mutable_high_watermark()->set_committed_end(partition.feeds().CommittedEnd().value());
+  stream_->Send({Bytes::FromString(message.SerializeAsString())});
   Pump(feed, partition);
 }
 

@@ -13,12 +13,8 @@ namespace weir::partition {
 bool Feeds::YieldsTo(const replica::FollowRequest& request) {
   if (!replica_.stands() || replica_.is_handing_over) return false;
   replica::Replica& rules = *replica_.rules;
-  Offset corrupt_from = Offset::Max();
-  for (const log::Damage& damage : replica_.log->damages()) {
-    if (damage.from >= rules.high_watermark()) corrupt_from = std::min(corrupt_from, damage.from);
-  }
-  const bool yields = rules.YieldsTo(request, replica_.Now(), corrupt_from);
-  if (rules.has_effects() || !replica_.leading || !rules.serves()) replica_.settle();
+  const bool yields = rules.YieldsTo(request, replica_.Now());
+  if (!replica_.leading || !rules.serves()) replica_.settle();
   return yields;
 }
 
@@ -47,12 +43,13 @@ replica::FollowAnswer Feeds::Follow(const replica::FollowRequest& request,
 }
 
 void Feeds::Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset flushed,
-                  Offset start, Offset clean_end) {
+                  Offset start, Offset clean_end, Offset corrupt_end) {
   auto known = feeds_.find(node);
   if (!replica_.leading || known == feeds_.end() || known->second.lock().get() != feed) return;
   heard_at_ = replica_.Now();
   replica_.rules->FollowerStartsAt(node, start);
   replica_.rules->FollowerIsCleanTo(node, clean_end);
+  replica_.rules->FollowerIsCorruptTo(node, corrupt_end);
   replica_.rules->FollowerAcked(node, appended, flushed, replica_.Now());
   replica_.settle();
 }

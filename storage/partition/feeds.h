@@ -39,7 +39,7 @@ class Feeds {
   replica::FollowAnswer Follow(const replica::FollowRequest& request,
                                const std::shared_ptr<FeedEvents>& feed);
   void Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset flushed, Offset start,
-             Offset clean_end);
+             Offset clean_end, Offset corrupt_end);
   void Unfollow(NodeId node, const FeedEvents* feed, replica::UnfollowReason reason = {});
 
   // A follower that has all before `offset` lacks something.
@@ -49,6 +49,8 @@ class Feeds {
   // Whole batches from `offset` up to what is written, whatever the role.
   void Read(Offset offset, size_t max_bytes, Callback<void(Result<Bytes>)> done);
 
+  // As in replica::Replica.
+  Offset CommittedEnd() const { return replica_.rules->CommittedEnd(); }
   // When any follower last acknowledged something.
   Instant heard_at() const { return heard_at_; }
   // The sum over the feeds of these nodes.

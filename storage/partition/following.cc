@@ -18,11 +18,15 @@ namespace {
 // What holds a follower back may end otherwise than by time.
 constexpr Duration kLookAgain = std::chrono::milliseconds(500);
 
-// A leader that may have lost its last records decides by this whether the follower can replace it.
+Offset CorruptEndOf(const log::Log& log) {
+  Offset end(0);
+  for (const log::Damage& damage : log.damages()) end = std::max(end, damage.to);
+  return end;
+}
+
+// By this the controller decides whether the follower can replace a leader that lacks records.
 void DescribeTail(const log::Log& log, LeaderEpoch last_epoch, node::v1::Follow* follow) {
-  for (const log::Damage& damage : log.damages()) {
-    follow->set_corrupt_end(std::max(follow->corrupt_end(), damage.to.value()));
-  }
+  follow->set_may_lack_end(log.may_lack_end());
   if (last_epoch <= LeaderEpoch(0)) return;
   if (const auto previous = log.epochs().EndOf(last_epoch - 1, log.end())) {
     follow->set_previous_epoch(previous->epoch.value());
@@ -116,6 +120,8 @@ void Following::SendFollow() {
   follow->set_log_start(replica_.log->start().value());
   follow->set_clean_end(replica_.clean_end.value());
   DescribeTail(*replica_.log, request.last_epoch, follow);
+  corrupt_end_told_ = CorruptEndOf(*replica_.log);
+  follow->set_corrupt_end(corrupt_end_told_.value());
   follow->set_is_loss_in_doubt(!replica_.rules->is_sure());
   clean_end_told_ = replica_.clean_end;
   if (connected_) streams_->Send(*connected_, std::move(message));
@@ -143,6 +149,8 @@ void Following::SendAck() {
   ack->set_flushed(held_ack_->flushed.value());
   ack->set_log_start(replica_.log->start().value());
   ack->set_clean_end(replica_.clean_end.value());
+  corrupt_end_told_ = CorruptEndOf(*replica_.log);
+  ack->set_corrupt_end(corrupt_end_told_.value());
   clean_end_told_ = replica_.clean_end;
   if (connected_) streams_->Send(*connected_, std::move(message));
   held_ack_.reset();
@@ -155,6 +163,10 @@ void Following::AckAnew() {
   const log::Log& log = *replica_.log;
   held_ack_ = replica::Acknowledge{now.leader, now.leader_epoch, log.written(), log.durable()};
   SendAck();
+}
+
+void Following::ReportCorruption() {
+  if (corrupt_end_told_ != CorruptEndOf(*replica_.log)) AckAnew();
 }
 
 void Following::OnStreamOpened() {
@@ -181,6 +193,10 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message, Bytes recor
       const auto& told = message.high_watermark();
       rules.LeaderHighWatermark(LeaderEpoch(told.leader_epoch()), told.follow_id(),
                                 Offset(told.high_watermark()));
+      if (told.has_committed_end()) {
+        rules.LeaderCommittedEnd(LeaderEpoch(told.leader_epoch()), told.follow_id(),
+                                 Offset(told.committed_end()));
+      }
       HearNews(told);
       if (told.asks_for_ack()) {
         rules.AcksWanted(now);
@@ -203,7 +219,7 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message, Bytes recor
       if (code == ErrorCode::kOffsetMovedToTieredStorage && replica_.HoldsDamaged()) {
         code = ErrorCode::kKafkaStorageError;
       }
-      // This replica is about to take over, and must not bring deleted records back.
+      // This replica may take over, and must not bring deleted records back.
       if (code == ErrorCode::kLeaderNotAvailable && !replica_.remote_log()) {
         DeleteBefore(Offset(told.log_start()));
       }

@@ -40,6 +40,8 @@ class Following final : private Follower {
   void Release(Offset written);
   // Something else is to be told than what was appended.
   void AckAnew();
+  // Tells the leader if corruption was found or repaired since. The log must be open.
+  void ReportCorruption();
   // The leader has yet to hear of that clean end.
   bool OwesCleanEnd() const { return clean_end_told_ != replica_.clean_end; }
   // What was held back may be sent now.
@@ -78,6 +80,7 @@ class Following final : private Follower {
   // Without it the leader sends nothing.
   std::optional<replica::FollowFrom> held_follow_;
   Offset clean_end_told_;
+  Offset corrupt_end_told_;
   // To which start the log is being brought, as the leader told it.
   Offset start_followed_;
   // From the leader's latest refusal: its log start offset, and FollowRefused.route_producers.

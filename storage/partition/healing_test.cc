@@ -143,7 +143,8 @@ TEST_F(Healing, TheLastReplicaRefusesWhatIsDamagedAndServesTheRest) {
   cluster.Start(2);
   cluster.Start(3);
   ASSERT_TRUE(IsMended(1, seconds(60)));
-  EXPECT_TRUE(cluster.Fetched(1, 0));
+  // It may have handed over before the repair.
+  EXPECT_TRUE(cluster.Fetched(1, 0, {}, ReadFrom::kAnyInSync));
 }
 
 // Node 1 restarts as the only member of the ISR, and its last batch is corrupt.

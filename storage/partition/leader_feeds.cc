@@ -232,7 +232,8 @@ void FeedStream::Follow(const node::v1::Follow& follow) {
                       .corrupt_end = Offset(follow.corrupt_end()),
                       .previous_epoch = LeaderEpoch(follow.previous_epoch()),
                       .previous_epoch_end = Offset(follow.previous_epoch_end()),
-                      .is_unsure = follow.is_loss_in_doubt()});
+                      .is_unsure = follow.is_loss_in_doubt(),
+                      .may_lack_end = follow.may_lack_end()});
 }
 
 void FeedStream::Resume(const PartitionId& id) {
@@ -284,7 +285,8 @@ void FeedStream::Ack(const node::v1::Ack& ack) {
   Partition* partition = FindLeading(*id);
   if (partition) {
     partition->feeds().Acked(node_, feed.get(), Offset(ack.appended()), Offset(ack.flushed()),
-                             Offset(ack.log_start()), Offset(ack.clean_end()));
+                             Offset(ack.log_start()), Offset(ack.clean_end()),
+                             Offset(ack.corrupt_end()));
   }
   pump_.Acknowledged(*feed, Offset(ack.appended()));
 }

@@ -70,8 +70,8 @@ class PartitionHooks {
   // To be sent on the present session with the controller, once; dropped where there is none, for
   // SessionRenewed asks again. The grant is a new PartitionState; a refusal goes to IsrRefused.
   virtual void AskIsr(const node::v1::ChangeIsr& ask) = 0;
-  // Asks the controller to take the leader out of the ISR, if it still leads in that epoch.
-  virtual void Resign(const PartitionId&, LeaderEpoch) {}
+  // Sent or dropped like that. The verdict goes to Partition::HearVerdict.
+  virtual void ReportLogs(const PartitionId&, const replica::ReportLogs&) {}
   // It comes repeatedly while Partition::suspected_loss() has a value.
   virtual void SuspectsLoss(const PartitionId&) {}
   // Its log is open: it can serve.

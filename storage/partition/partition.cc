@@ -191,6 +191,16 @@ void Partition::IsrRefused(PartitionEpoch partition_epoch, ErrorCode code) {
   Settle();
 }
 
+void Partition::HearVerdict(int64_t report_id, bool is_confirmed) {
+  if (!replica_.stands()) return;
+  const bool is_short = high_watermark_to_save() > log()->end();
+  replica_.rules->HearVerdict(report_id, is_confirmed, replica_.Now());
+  LOG_IF(ERROR, is_short && is_sure())
+      << id() << " has lost committed records from offset " << log()->end()
+      << " on, and no replica that responded has them";
+  Settle();
+}
+
 void Partition::SessionRenewed() {
   if (!replica_.rules || replica_.is_closing || replica_.failure) return;
   replica_.rules->SessionRenewed();
@@ -215,6 +225,10 @@ void Partition::OnStartMoved(Offset) {
 void Partition::OnDamaged(const log::Damage&) {
   replica_.host.strand.Post(lifetime_.Bind([this] {
     if (!replica_.is_closing) hooks_->Damaged(id());
+    if (!replica_.stands()) return;
+    following_.ReportCorruption();
+    replica_.rules->Tick(replica_.Now());
+    Settle();
   }));
 }
 
@@ -227,6 +241,7 @@ void Partition::Moved() {
 }
 
 void Partition::Settle() {
+  ReviewLogs();
   // Effects may lead to more of them, each within its own Settle.
   for (const replica::Effect& effect : replica_.rules->TakeEffects()) {
     std::visit([this](const auto& e) { CarryOut(e); }, effect);
@@ -235,7 +250,6 @@ void Partition::Settle() {
   if (leads()) {
     for (const records::Marker& marker : std::exchange(missing_markers_, {})) AppendLost(marker);
   }
-  ReportSuspectedLoss();
   if (replica_.stands() && is_sure() && log()->is_end_unverified()) replica_.log->ConfirmEnd();
   appends_.AnswerSafe();
   handover_.Review();
@@ -245,16 +259,15 @@ void Partition::Settle() {
   ArmTimer(replica_.rules->NextDeadline());
 }
 
-void Partition::ReportSuspectedLoss() {
-  const std::optional<replica::SuspectedLoss> loss = suspected_loss();
-  if (!loss) return;
+void Partition::ReviewLogs() {
+  if (!replica_.stands() || !replica_.rules->leads()) return;
+  replica::LogFaults faults{.may_lack_end = log()->may_lack_end()};
+  for (const log::Damage& damage : log()->damages()) faults.corrupt_starts.push_back(damage.from);
+  replica_.rules->ReviewLogs(faults);
+  if (!suspected_loss()) return;
   hooks_->SuspectsLoss(id());
-  if (!loss->given_up_at) {
-    LOG_EVERY_T(WARNING, 10) << id() << " waits for another replica, to compare their logs";
-  } else if (!std::exchange(has_logged_loss_, true)) {
-    LOG(ERROR) << id() << " has lost committed records from offset " << loss->from
-               << " on, and no replica that responded has them";
-  }
+  LOG_EVERY_T(WARNING, 10) << id()
+                           << " waits for the controller to compare its log with another replica's";
 }
 
 void Partition::CarryOut(const replica::RaiseHighWatermark&) {
@@ -280,12 +293,7 @@ void Partition::CarryOut(const replica::AskIsr& effect) {
   }));
 }
 
-void Partition::CarryOut(const replica::Resign& effect) {
-  LOG(WARNING) << id() << " resigns in favour of node " << effect.successor << ", whose log has "
-               << (log()->damages().empty() ? "more records" : "all committed records")
-               << "; its own ends at offset " << log()->end();
-  hooks_->Resign(id(), effect.leader_epoch);
-}
+void Partition::CarryOut(const replica::ReportLogs& effect) { hooks_->ReportLogs(id(), effect); }
 
 void Partition::CarryOut(const replica::TruncateTo& effect) {
   LOG(INFO) << id() << " cuts its log from " << log()->end() << " to " << effect.end
@@ -434,6 +442,7 @@ void Partition::OnTimer() {
 void Partition::Upkeep(std::optional<WallTime> now) {
   if (!replica_.stands()) return;
   deletions_.Advance();
+  following_.ReportCorruption();
   replica_.log->Upkeep(high_watermark(), now);
 }
 
@@ -492,8 +501,9 @@ bool Partition::is_sure() const {
   return replica_.rules ? replica_.rules->is_sure() : !replica_.home.has_crashed;
 }
 
-std::optional<replica::SuspectedLoss> Partition::suspected_loss() const {
-  return replica_.rules ? replica_.rules->suspected_loss() : std::nullopt;
+std::optional<Offset> Partition::suspected_loss() const {
+  if (!replica_.stands() || !replica_.rules->IsWaitLong()) return std::nullopt;
+  return log()->end();
 }
 
 log::Log* Partition::settled_log() const {

@@ -63,6 +63,8 @@ class Partition : private log::LogEvents {
 
   // The answer to an AskIsr.
   void IsrRefused(PartitionEpoch partition_epoch, ErrorCode code);
+  // The answer to a ReportLogs.
+  void HearVerdict(int64_t report_id, bool is_confirmed);
   // A new session with the controller stands: call it on every partition.
   void SessionRenewed();
 
@@ -175,7 +177,8 @@ class Partition : private log::LogEvents {
   // As in replica::Replica.
   Offset high_watermark_to_save() const;
   bool is_sure() const;
-  std::optional<replica::SuspectedLoss> suspected_loss() const;
+  // The end of its log, if it is elected and has waited for seconds to be confirmed.
+  std::optional<Offset> suspected_loss() const;
 
   // To be called now and then: lets the log delete what it need not keep, up to the high watermark.
   void Upkeep(std::optional<WallTime> now);
@@ -217,10 +220,10 @@ class Partition : private log::LogEvents {
 
   void Moved();
   void Settle();
-  void ReportSuspectedLoss();
+  void ReviewLogs();
   void CarryOut(const replica::RaiseHighWatermark& effect);
   void CarryOut(const replica::AskIsr& effect);
-  void CarryOut(const replica::Resign& effect);
+  void CarryOut(const replica::ReportLogs& effect);
   void CarryOut(const replica::TruncateTo& effect);
   void CarryOut(const replica::RestartAt& effect);
   // What concerns the stream from the leader.
@@ -257,7 +260,6 @@ class Partition : private log::LogEvents {
   std::vector<records::Marker> missing_markers_;
 
   bool has_wanted_ = false;
-  bool has_logged_loss_ = false;
   // With which the log was opened.
   log::LogOptions options_;
   Offset retention_limit_;

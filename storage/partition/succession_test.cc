@@ -107,5 +107,27 @@ TEST_F(Succession, ALeaderTruncatesACorruptRangeThatWasNeverCommitted) {
   EXPECT_THAT(cluster_.node(1).partition.log()->damages(), testing::IsEmpty());
 }
 
+TEST_F(Succession, ALeaderThatCannotRepairHandsOverToAnIntactCopyAndNotBack) {
+  const std::string large(900'000, 'x');
+  for (int i = 0; i < 8; ++i) ASSERT_TRUE(cluster_.Appended(1, large, -1));
+  ASSERT_TRUE(cluster_.Settle());
+  cluster_.SetHealing(false);
+  // Node 2 finds its corruption after it has begun to follow.
+  for (const int id : {2, 1}) {
+    cluster_.process(id).disk().CorruptByte(kSegment, 1000);
+    ASSERT_FALSE(cluster_.Fetched(id, 1, {}, ReadFrom::kAnyInSync));
+  }
+  cluster_.world().RunFor(std::chrono::seconds(4));
+  EXPECT_EQ(cluster_.leader(), 1);
+  cluster_.world().RunFor(std::chrono::seconds(2));
+  ASSERT_EQ(cluster_.leader(), 3);
+  EXPECT_TRUE(cluster_.Fetched(3, 1));
+  const LeaderEpoch epoch = cluster_.record().leader_epoch;
+  cluster_.process(3).disk().CorruptByte(kSegment, 1000);
+  ASSERT_FALSE(cluster_.Fetched(3, 1));
+  cluster_.world().RunFor(std::chrono::minutes(1));
+  EXPECT_EQ(cluster_.record().leader_epoch, epoch);
+}
+
 }  // namespace
 }  // namespace weir::partition

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "common/base/ids.h"
+#include "common/metadata/log_report.h"
 #include "storage/replica/follow_request.h"
 
 namespace weir::replica {
@@ -24,11 +25,10 @@ struct AskIsr {
   std::set<NodeId> stalled = {};
   bool operator==(const AskIsr&) const = default;
 };
-// The leader leaves the ISR, so that the controller elects its only other member.
-struct Resign {
-  LeaderEpoch leader_epoch;
-  NodeId successor;
-  bool operator==(const Resign&) const = default;
+// For the controller, whose verdict repeats the id.
+struct ReportLogs {
+  int64_t report_id;
+  metadata::LogReport report;
 };
 // Be connected to this node, and say StreamOpened when that is so; Disconnect ends it.
 struct Connect {
@@ -59,7 +59,7 @@ struct RestartAt {
   Offset start;
   bool operator==(const RestartAt&) const = default;
 };
-using Effect = std::variant<RaiseHighWatermark, AskIsr, Resign, Connect, Disconnect, FollowFrom,
+using Effect = std::variant<RaiseHighWatermark, AskIsr, ReportLogs, Connect, Disconnect, FollowFrom,
                             Acknowledge, TruncateTo, RestartAt>;
 
 }  // namespace weir::replica

@@ -27,6 +27,8 @@ struct FollowRequest {
   Offset previous_epoch_end{0};
   // It may have lost its last records itself.
   bool is_unsure = false;
+  // Its recovery found evidence of that.
+  bool may_lack_end = false;
 };
 
 // What a follower says when it stops following. Neither holds for a stream that breaks.

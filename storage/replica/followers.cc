@@ -41,6 +41,7 @@ void Followers::Follows(const ReplicaState& state, const FollowRequest& request)
   progress.epoch = request.node_epoch;
   progress.start = request.start;
   progress.clean_end = request.clean_end;
+  progress.corrupt_end = request.corrupt_end;
   progress.appended = request.offset;
   progress.flushed = std::min(request.flushed, request.offset);
   NoteCaughtUp(state, progress);
@@ -65,6 +66,10 @@ bool Followers::IsCleanTo(NodeId node, Offset clean_end) {
   Progress* progress = WhoFollows(node);
   if (progress) progress->clean_end = clean_end;
   return progress != nullptr;
+}
+
+void Followers::IsCorruptTo(NodeId node, Offset corrupt_end) {
+  if (Progress* progress = WhoFollows(node)) progress->corrupt_end = corrupt_end;
 }
 
 bool Followers::Gone(const ReplicaState& state, NodeId node, UnfollowReason reason) {
@@ -253,23 +258,17 @@ std::vector<NodeId> Followers::HoldersOf(Offset from, Offset to) const {
   return holders;
 }
 
-NodeId Followers::LongestEndingAt(const ReplicaState& state, Offset offset) const {
-  const Assignment& record = state.assignment;
-  NodeId found = kNoNode;
+std::vector<metadata::ReplicaLog> Followers::Logs() const {
+  std::vector<metadata::ReplicaLog> logs;
   for (const auto& [node, progress] : followers_) {
-    const Member& member = record.replicas.at(node);
-    if (!member.active) continue;
-    if (progress.epoch != member.epoch || progress.appended > offset) {
-      if (PLANTED_BUG("corrupt range: an intact copy is not awaited")) continue;
-      return kNoNode;
-    }
-    const bool has_all_before =
-        Counted(state, progress) == offset || PLANTED_BUG("corrupt range: the successor lags");
-    const bool is_electable =
-        record.IsElectable(node) || PLANTED_BUG("corrupt range: any follower takes over");
-    if (has_all_before && is_electable && !member.is_degraded) found = node;
+    if (progress.epoch == kNoNodeEpoch) continue;
+    logs.push_back({.node = node,
+                    .node_epoch = progress.epoch,
+                    .start = progress.start,
+                    .end = progress.appended,
+                    .corrupt_end = progress.corrupt_end});
   }
-  return found;
+  return logs;
 }
 
 Offset Followers::LowWatermark(const std::set<NodeId>& isr, Offset own) const {

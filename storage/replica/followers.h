@@ -11,6 +11,7 @@
 
 #include "common/base/ids.h"
 #include "common/base/time.h"
+#include "common/metadata/log_report.h"
 #include "storage/replica/follow_request.h"
 #include "storage/replica/replica_state.h"
 #include "storage/replica/write_times.h"
@@ -40,6 +41,7 @@ class Followers {
   bool Acked(const ReplicaState& state, NodeId node, Offset appended, Offset flushed);
   bool StartsAt(NodeId node, Offset start);
   bool IsCleanTo(NodeId node, Offset clean_end);
+  void IsCorruptTo(NodeId node, Offset corrupt_end);
   // False where it is no replica.
   bool Gone(const ReplicaState& state, NodeId node, UnfollowReason reason);
 
@@ -71,9 +73,8 @@ class Followers {
   std::map<NodeId, Offset> InSyncWith(const std::set<NodeId>& isr, Offset offset) const;
   // Whose logs hold all of [from, to).
   std::vector<NodeId> HoldersOf(Offset from, Offset to) const;
-  // An in-sync or eligible follower that can lead and whose log ends at `offset`, provided that
-  // every replica on an active node has followed and none has more. Otherwise kNoNode.
-  NodeId LongestEndingAt(const ReplicaState& state, Offset offset) const;
+  // Of those that have followed in this leader epoch, as they said last.
+  std::vector<metadata::ReplicaLog> Logs() const;
   // No log of `isr` begins before it, nor before `own`.
   Offset LowWatermark(const std::set<NodeId>& isr, Offset own) const;
   // All logs are compacted up to there. One that was not heard of may not be at all.
@@ -90,6 +91,7 @@ class Followers {
     // Where its log began when it followed, and up to where it is compacted.
     Offset start;
     Offset clean_end;
+    Offset corrupt_end;
     // What it said it has. Nothing until it was heard in this leader epoch: that holds the high
     // watermark back.
     Offset appended;

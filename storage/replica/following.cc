@@ -26,25 +26,30 @@ void Following::Apply(ReplicaState& state, const Assignment& before) {
       member->second.epoch != state.assignment.replicas.at(state.self).epoch;
   // The leader must hear the epoch of our present registration, or will never let us in.
   if (is_registered_anew) FollowAnew(state);
+  // A leader of the last release names no committed end, but admits only who has reached it.
+  const bool has_joined =
+      !before.isr.contains(state.self) && state.assignment.isr.contains(state.self);
+  if (was_accepted_ && has_joined) state.unverified_end.reset();
 }
 
-bool Following::HasCaughtUp(const ReplicaState& state, const Assignment& before) const {
-  const Assignment& record = state.assignment;
-  if (PLANTED_BUG("unsure: any follower is sure")) return was_accepted_;
-  if (!was_accepted_ || !record.isr.contains(state.self)) return false;
-  // A leader that gives way can still be in the ISR when it begins to follow.
-  if (before.isr.contains(state.self)) {
-    return state.positions.last_epoch == before.leader_epoch &&
-           state.positions.end >= leader_high_watermark_;
+void Following::LeaderCommittedEnd(ReplicaState& state, Offset end) {
+  // What is committed later rests on what this replica acknowledges now.
+  if (!committed_end_) committed_end_ = end;
+  BecomeSureIfCaughtUp(state);
+}
+
+void Following::BecomeSureIfCaughtUp(ReplicaState& state) const {
+  if (!committed_end_) return;
+  if (state.counted() >= *committed_end_ || PLANTED_BUG("unsure: any follower is sure")) {
+    state.unverified_end.reset();
   }
-  // A leader admits only followers that have caught up, but an eligible one can be elected earlier.
-  return record.leader != state.self || !before.eligible_leaders.contains(state.self);
 }
 
 void Following::LocalMoved(ReplicaState& state) {
   FollowIfReady(state);
   AcknowledgeIfMoved(state);
   RaiseHighWatermark(state);
+  BecomeSureIfCaughtUp(state);
 }
 
 void Following::StreamOpened(ReplicaState& state) {
@@ -74,7 +79,7 @@ void Following::FollowIfReady(ReplicaState& state) {
   const Positions& log = state.positions;
   phase_ = Phase::kAsked;
   asked_at_ = state.now;
-  follow_id_ = ++state.last_follow_id;
+  follow_id_ = ++state.last_request_id;
   acked_appended_ = log.end;
   acked_flushed_ = log.durable;
   state.effects.push_back(FollowFrom{.leader = record.leader,
@@ -125,6 +130,7 @@ bool Following::TakesData(const ReplicaState& state, Offset offset) {
 void Following::LeaderHighWatermark(ReplicaState& state, Offset high_watermark) {
   phase_ = Phase::kReconciled;
   was_accepted_ = true;
+  if (state.unverified_end) state.unverified_end->has_followed = true;
   backoff_ = state.config.follow_backoff;
   leader_high_watermark_ = std::max(leader_high_watermark_, high_watermark);
   AcknowledgeIfMoved(state);

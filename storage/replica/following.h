@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
@@ -29,11 +30,13 @@ class Following {
   void StreamOpened(ReplicaState& state);
   void StreamEnded();
 
-  // Whether what answers this Follow still counts. Only that comes to the four functions below.
+  // Whether what answers this Follow still counts. Only that comes to the functions below.
   bool Hears(int64_t follow_id) const;
   // Whether records that begin at `offset` are to be appended.
   bool TakesData(const ReplicaState& state, Offset offset);
   void LeaderHighWatermark(ReplicaState& state, Offset high_watermark);
+  // No record from there on was committed when the leader accepted the Follow.
+  void LeaderCommittedEnd(ReplicaState& state, Offset end);
   // For a while, it also acknowledges records that are written and not yet synced.
   void AcksWanted(const ReplicaState& state);
   void LeaderDiverges(ReplicaState& state, Diverging where, const LeaderEpochs& own);
@@ -46,10 +49,6 @@ class Following {
 
   bool is_stream_open() const { return stream_open_; }
   bool is_reconciled() const { return phase_ == Phase::kReconciled; }
-  // The leader has accepted one of its Follows, even if the stream has ended since.
-  bool was_accepted() const { return was_accepted_; }
-  // Whether the record, which replaces `before`, shows that it has every committed record.
-  bool HasCaughtUp(const ReplicaState& state, const Assignment& before) const;
   bool is_cutting() const { return phase_ == Phase::kCutting; }
   Instant NextDeadline(const ReplicaState& state) const;
   // Until when it expects more records from its leader. That may be in the past.
@@ -67,11 +66,13 @@ class Following {
   void FollowIfReady(ReplicaState& state);
   void AcknowledgeIfMoved(ReplicaState& state);
   void RaiseHighWatermark(ReplicaState& state) const;
+  void BecomeSureIfCaughtUp(ReplicaState& state) const;
   void CutTo(ReplicaState& state, Offset target);
 
   Phase phase_ = Phase::kWaiting;
   bool stream_open_;
   bool was_accepted_ = false;
+  std::optional<Offset> committed_end_;
   // Of the last Follow sent.
   int64_t follow_id_ = 0;
   Instant follow_not_before_;

@@ -28,7 +28,7 @@ TEST_F(FollowingFrom10, CutsOnThoughTheStreamEnds) {
   following.StreamEnded();
   following.StreamOpened(state);
   EXPECT_TRUE(following.is_cutting());
-  EXPECT_FALSE(following.Hears(state.last_follow_id));
+  EXPECT_FALSE(following.Hears(state.last_request_id));
 }
 
 TEST_F(FollowingFrom10, BeginsAnewWhereTheLogsPartBeforeItsStart) {

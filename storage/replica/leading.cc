@@ -55,36 +55,11 @@ std::optional<Diverging> WhereDiverging(const ReplicaState& state, const LeaderE
   return std::nullopt;
 }
 
-// The log that leads from now on ends at `end`.
-void ReportIfShort(ReplicaState& state, Offset end) {
-  if (end < state.unverified_end->saved_high_watermark() ||
-      PLANTED_BUG("unsure: every crash is reported as a loss")) {
-    state.given_up = {end, state.now};
-  }
-}
-
-void BecomeSureIfDue(ReplicaState& state) {
-  if (state.is_sure()) return;
-  UnverifiedEnd& unverified = *state.unverified_end;
-  if (unverified.MustWait(state.assignment, state.positions, state.now)) return;
-  if (unverified.Best(state.assignment, state.positions) != nullptr) return;
-  ReportIfShort(state, state.positions.end);
-  unverified.BecomeSure();
-}
-
-const FollowRequest* BetterLog(const ReplicaState& state) {
-  const std::optional<UnverifiedEnd>& unverified = state.unverified_end;
-  if (!unverified || unverified->MustWait(state.assignment, state.positions, state.now)) {
-    return nullptr;
-  }
-  return unverified->Best(state.assignment, state.positions);
-}
-
 }  // namespace
 
 void Leading::Apply(ReplicaState& state) {
   followers_.Apply(state);
-  if (state.unverified_end) state.unverified_end->Lead(state.assignment, state.now);
+  reporter_.RecordChanged();
   Review(state);
 }
 
@@ -96,37 +71,9 @@ void Leading::LocalMoved(ReplicaState& state, const Positions& before) {
 }
 
 void Leading::Review(ReplicaState& state) const {
-  BecomeSureIfDue(state);
   // In this order: who has left no longer holds the high watermark, which then judges who may join.
   RaiseHighWatermark(state);
-  const NodeId successor = Successor(state);
-  successor == kNoNode ? ReviewIsr(state) : GiveWay(state, successor);
-}
-
-NodeId Leading::Successor(const ReplicaState& state) const {
-  if (const FollowRequest* better = BetterLog(state)) return better->node;
-  if (corrupt_from_ == Offset::Max() || corrupt_from_ < state.high_watermark) return kNoNode;
-  // The corrupt range was never committed, nobody can repair it, and nobody can fetch past it.
-  return followers_.LongestEndingAt(state, corrupt_from_);
-}
-
-// The successor has every committed record of this log, so it may join the ISR as it is.
-void Leading::GiveWay(ReplicaState& state, NodeId successor) const {
-  const Assignment& record = state.assignment;
-  if (!MayAsk(state)) return;
-  const FollowRequest* better = BetterLog(state);
-  if (better && !state.unverified_end->IsReady(record, state.positions, successor, state.now)) {
-    return;
-  }
-  const std::set<NodeId> pair = {state.self, successor};
-  if (record.isr == pair) {
-    if (better && !state.is_sure()) ReportIfShort(state, better->offset);
-    state.effects.push_back(Resign{record.leader_epoch, successor});
-  } else {
-    const AskIsr ask = AskFor(state, pair);
-    state.pending_isr.Ask(ask);
-    state.effects.push_back(ask);
-  }
+  ReviewIsr(state);
 }
 
 void Leading::RaiseHighWatermark(ReplicaState& state) const {
@@ -159,7 +106,6 @@ void Leading::ReviewIsr(ReplicaState& state) const {
   state.effects.push_back(ask);
 }
 
-// What is committed, by this leader or an earlier one, ends there at the latest.
 Offset Leading::CommittedEnd(const ReplicaState& state) const {
   if (PLANTED_BUG("replica: joins below the high watermark")) return epoch_start_;
   return std::max(epoch_start_, state.high_watermark);
@@ -188,26 +134,11 @@ void Leading::IsrRefused(ReplicaState& state) {
   // A slow disk stalls many partitions for long, and each of their requests is refused.
   const int factor = followers_.Stalled(state).empty() ? 1 : 5;
   ask_not_before_ = state.now + factor * state.config.ask_backoff;
-  // A successor that cannot join, such as one with a hung disk, must not suspend the leader.
-  if (const FollowRequest* better = BetterLog(state)) state.unverified_end->Forget(better->node);
-  BecomeSureIfDue(state);
   RaiseHighWatermark(state);
 }
 
-// The follower repeats its request until it leads, which also repeats a resignation that was lost.
-bool Leading::YieldsTo(ReplicaState& state, const FollowRequest& request, Offset corrupt_from) {
-  if (WhyNotFollowed(state, followers_, request)) return false;
-  corrupt_from_ = corrupt_from;
-  std::optional<UnverifiedEnd>& unverified = state.unverified_end;
-  if (!unverified && corrupt_from == Offset::Max()) return false;
-  if (unverified) unverified->Hear(state.assignment, request, state.now);
-  if (unverified && unverified->IsConfirmedBy(state.assignment, state.positions, request)) {
-    if (!unverified->is_sure()) ReportIfShort(state, state.positions.end);
-    unverified.reset();
-  }
-  Review(state);
-  return Successor(state) == request.node ||
-         (unverified && unverified->MayReplace(state.assignment, state.positions, request));
+bool Leading::YieldsTo(ReplicaState& state, const FollowRequest& request) {
+  return !WhyNotFollowed(state, followers_, request) && reporter_.Hear(state, request);
 }
 
 FollowAnswer Leading::FollowerFollows(ReplicaState& state, const FollowRequest& request,
@@ -261,8 +192,7 @@ Instant Leading::HandsOverUntil(const std::set<NodeId>& isr) const {
 }
 
 Instant Leading::NextDeadline(const ReplicaState& state) const {
-  Instant next = followers_.NextLag(state);
-  if (state.unverified_end) next = std::min(next, state.unverified_end->NextDeadline(state.now));
+  const Instant next = std::min(followers_.NextLag(state), reporter_.NextDeadline(state));
   const bool may_ask_later = !state.pending_isr.asked() && ask_not_before_ > state.now;
   return may_ask_later ? std::min(next, ask_not_before_) : next;
 }

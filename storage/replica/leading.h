@@ -10,6 +10,7 @@
 #include "common/base/time.h"
 #include "storage/replica/follow_request.h"
 #include "storage/replica/followers.h"
+#include "storage/replica/log_reporter.h"
 #include "storage/replica/replica_state.h"
 
 namespace weir::replica {
@@ -18,7 +19,7 @@ class Leading {
  public:
   // It knows no followers before Apply.
   explicit Leading(const ReplicaState& state)
-      : epoch_start_(state.positions.end), ask_not_before_(state.now) {}
+      : epoch_start_(state.positions.end), ask_not_before_(state.now), reporter_(state.now) {}
 
   // The partition's record has changed, but not the leader epoch.
   void Apply(ReplicaState& state);
@@ -30,14 +31,14 @@ class Leading {
   void IsrRefused(ReplicaState& state);
 
   // As in Replica.
-  bool YieldsTo(ReplicaState& state, const FollowRequest& request, Offset corrupt_from);
+  bool YieldsTo(ReplicaState& state, const FollowRequest& request);
   FollowAnswer FollowerFollows(ReplicaState& state, const FollowRequest& request,
                                const LeaderEpochs& epochs);
   void FollowerAcked(ReplicaState& state, NodeId node, Offset appended, Offset flushed);
   void FollowerGone(ReplicaState& state, NodeId node, UnfollowReason reason);
 
-  // The follower that is to lead instead, or kNoNode.
-  NodeId Successor(const ReplicaState& state) const;
+  // What is committed, by this leader or an earlier one, ends there at the latest.
+  Offset CommittedEnd(const ReplicaState& state) const;
   // The high watermark has reached all that an earlier leader may have shown.
   bool KnowsHighWatermark(const ReplicaState& state) const {
     return state.high_watermark >= epoch_start_;
@@ -49,17 +50,17 @@ class Leading {
   // What they tell that needs no review goes to them at once.
   Followers& followers() { return followers_; }
   const Followers& followers() const { return followers_; }
+  LogReporter& reporter() { return reporter_; }
+  const LogReporter& reporter() const { return reporter_; }
 
  private:
   bool MustRestart(const ReplicaState& state, const FollowRequest& request,
                    const LeaderEpochs& epochs) const;
   void RaiseHighWatermark(ReplicaState& state) const;
   void ReviewIsr(ReplicaState& state) const;
-  void GiveWay(ReplicaState& state, NodeId successor) const;
   bool MayAsk(const ReplicaState& state) const {
     return !state.pending_isr.asked() && state.now >= ask_not_before_;
   }
-  Offset CommittedEnd(const ReplicaState& state) const;
   std::set<NodeId> DesiredIsr(const ReplicaState& state) const;
   AskIsr AskFor(const ReplicaState& state, const std::set<NodeId>& isr) const;
 
@@ -68,8 +69,7 @@ class Leading {
   Offset epoch_start_;
   Instant ask_not_before_;
   Followers followers_;
-  // As the last YieldsTo was told.
-  Offset corrupt_from_ = Offset::Max();
+  LogReporter reporter_;
   // Where followers were asked to restart their logs, until they follow.
   std::map<NodeId, Offset> restarts_;
 };

@@ -24,13 +24,13 @@ Replica::Replica(NodeId self, ReplicaConfig config, Positions positions, Instant
              .config = config,
              .positions = positions,
              .high_watermark = std::clamp(known_high_watermark, positions.start, positions.end),
-             .last_follow_id = now.ns,
+             .last_request_id = now.ns,
              .now = now} {
   CheckLawful(positions);
   const bool is_unsure =
       (is_end_unverified && !PLANTED_BUG("unsure: a crash is no reason to compare")) ||
       (known_high_watermark > positions.end && !PLANTED_BUG("unsure: a short log is sure"));
-  state_.unverified_end.emplace(!is_unsure, known_high_watermark);
+  state_.unverified_end = {.is_sure = !is_unsure, .saved_high_watermark = known_high_watermark};
 }
 
 void Replica::Apply(const Assignment& assignment, Instant now) {
@@ -43,12 +43,8 @@ void Replica::Apply(const Assignment& assignment, Instant now) {
   const bool is_same_reign =
       before.leader == assignment.leader && before.leader_epoch == assignment.leader_epoch;
   state_.pending_isr.RecordIs(assignment.partition_epoch);
-  if (state_.unverified_end && following() && following()->was_accepted()) {
-    state_.unverified_end->NoteFollowed();
-  }
-  const bool has_caught_up = following() && following()->HasCaughtUp(state_, before);
   // With `cache`, a crash may lose committed records, and costs the replica its eligibility.
-  if (has_caught_up || !assignment.flush) state_.unverified_end.reset();
+  if (!assignment.flush) state_.unverified_end.reset();
   const bool is_replica = assignment.replicas.contains(state_.self);
 
   if (!is_replica || assignment.leader == kNoNode) {
@@ -90,7 +86,9 @@ void Replica::Cut(const Positions& positions, Instant now) {
   state_.now = now;
   state_.positions = positions;
   if (state_.unverified_end && positions.end < state_.high_watermark) {
-    state_.unverified_end->NoteTruncated(positions.end);
+    // Committed records were truncated on purpose.
+    Offset& saved = state_.unverified_end->saved_high_watermark;
+    saved = std::min(saved, positions.end);
   }
   state_.high_watermark = std::clamp(state_.high_watermark, positions.start, positions.end);
   if (following()) return following()->FollowAnew(state_);
@@ -126,9 +124,20 @@ Instant Replica::NextDeadline() const {
   return Instant::Never();
 }
 
-bool Replica::YieldsTo(const FollowRequest& request, Instant now, Offset corrupt_from) {
+bool Replica::YieldsTo(const FollowRequest& request, Instant now) {
   state_.now = now;
-  return leads() && leading()->YieldsTo(state_, request, corrupt_from);
+  return leads() && leading()->YieldsTo(state_, request);
+}
+
+void Replica::ReviewLogs(const LogFaults& faults) {
+  if (leading()) leading()->reporter().Review(state_, faults, leading()->followers());
+}
+
+void Replica::HearVerdict(int64_t report_id, bool is_confirmed, Instant now) {
+  state_.now = now;
+  if (!leading()) return;
+  leading()->reporter().HearVerdict(state_, report_id, is_confirmed);
+  leading()->Review(state_);
 }
 
 FollowAnswer Replica::FollowerFollows(const FollowRequest& request, const LeaderEpochs& epochs,
@@ -151,6 +160,10 @@ void Replica::FollowerIsCleanTo(NodeId node, Offset clean_end) {
   if (leading()) leading()->followers().IsCleanTo(node, clean_end);
 }
 
+void Replica::FollowerIsCorruptTo(NodeId node, Offset corrupt_end) {
+  if (leading()) leading()->followers().IsCorruptTo(node, corrupt_end);
+}
+
 void Replica::FollowerGone(NodeId node, Instant now, UnfollowReason reason) {
   state_.now = now;
   if (leading()) leading()->FollowerGone(state_, node, reason);
@@ -165,6 +178,7 @@ void Replica::IsrRefused(PartitionEpoch partition_epoch, ErrorCode code, Instant
 // With the epochs of then: who has registered again since did not follow in its present life.
 void Replica::SessionRenewed() {
   if (const auto& asked = state_.pending_isr.asked()) state_.effects.push_back(*asked);
+  if (leading()) leading()->reporter().SessionRenewed();
 }
 
 void Replica::StreamOpened(Instant now) {
@@ -198,6 +212,10 @@ void Replica::LeaderHighWatermark(LeaderEpoch epoch, int64_t follow_id, Offset h
     heard->LeaderHighWatermark(state_, high_watermark);
 }
 
+void Replica::LeaderCommittedEnd(LeaderEpoch epoch, int64_t follow_id, Offset end) {
+  if (Following* heard = Hears(epoch, follow_id)) heard->LeaderCommittedEnd(state_, end);
+}
+
 void Replica::LeaderDiverges(LeaderEpoch epoch, int64_t follow_id, Diverging where,
                              const LeaderEpochs& own, Instant now) {
   state_.now = now;
@@ -211,18 +229,12 @@ void Replica::LeaderRefuses(LeaderEpoch epoch, int64_t follow_id, ErrorCode code
 }
 
 bool Replica::serves() const {
-  return leads() && (is_sure() || PLANTED_BUG("unsure: the leader appends")) &&
-         leading()->Successor(state_) == kNoNode;
-}
-
-std::optional<SuspectedLoss> Replica::suspected_loss() const {
-  const bool waits =
-      leads() && state_.unverified_end && state_.unverified_end->IsWaitLong(state_.now);
-  return waits ? SuspectedLoss{state_.positions.end} : state_.given_up;
+  return leads() && (!leading()->reporter().AwaitsConfirmation(state_) ||
+                     PLANTED_BUG("unsure: the leader appends"));
 }
 
 Offset Replica::high_watermark_to_save() const {
-  const Offset saved = is_sure() ? Offset(0) : state_.unverified_end->saved_high_watermark();
+  const Offset saved = is_sure() ? Offset(0) : state_.unverified_end->saved_high_watermark;
   return saved > state_.positions.end ? saved : state_.high_watermark;
 }
 

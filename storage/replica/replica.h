@@ -46,14 +46,18 @@ class Replica {
   void Cut(const Positions& positions, Instant now);
 
   // As leader, before FollowerFollows. True if the follower may lead instead, and must not be told
-  // to truncate. `corrupt_from` starts the log's first corrupt range from the high watermark on.
-  bool YieldsTo(const FollowRequest& request, Instant now, Offset corrupt_from = Offset::Max());
+  // to truncate.
+  bool YieldsTo(const FollowRequest& request, Instant now);
+  // After any other input. A leader reports the replicas' logs if that is due.
+  void ReviewLogs(const LogFaults& faults);
+  void HearVerdict(int64_t report_id, bool is_confirmed, Instant now);
   // As leader. `epochs` are the local log's.
   FollowAnswer FollowerFollows(const FollowRequest& request, const LeaderEpochs& epochs,
                                Instant now);
   void FollowerAcked(NodeId node, Offset appended, Offset flushed, Instant now);
   void FollowerStartsAt(NodeId node, Offset start);
   void FollowerIsCleanTo(NodeId node, Offset clean_end);
+  void FollowerIsCorruptTo(NodeId node, Offset corrupt_end);
   void FollowerGone(NodeId node, Instant now, UnfollowReason reason = {});
   void IsrRefused(PartitionEpoch partition_epoch, ErrorCode code, Instant now);
   // There is a new session with the controller: an ask that waits for its answer is lost or
@@ -70,6 +74,7 @@ class Replica {
   // What TakesData let in could not be appended.
   void DataRefused(Instant now);
   void LeaderHighWatermark(LeaderEpoch epoch, int64_t follow_id, Offset high_watermark);
+  void LeaderCommittedEnd(LeaderEpoch epoch, int64_t follow_id, Offset end);
   // `own` are the local log's epochs.
   void LeaderDiverges(LeaderEpoch epoch, int64_t follow_id, Diverging where,
                       const LeaderEpochs& own, Instant now);
@@ -83,9 +88,12 @@ class Replica {
   std::vector<Effect> TakeEffects() { return std::exchange(state_.effects, {}); }
 
   bool leads() const { return leading() != nullptr; }
-  // It leads, and neither waits for other replicas nor gives way to one.
+  // It leads, and does not wait for the controller to confirm it.
   bool serves() const;
-  std::optional<SuspectedLoss> suspected_loss() const;
+  // It has waited for that for seconds.
+  bool IsWaitLong() const { return leads() && leading()->reporter().IsWaitLong(state_); }
+  // As in Leading. It must be the leader.
+  Offset CommittedEnd() const { return leading()->CommittedEnd(state_); }
   // False while its log may lack committed records that another replica has.
   bool is_sure() const { return state_.is_sure(); }
   // While it is unsure, the next process must find the same evidence.

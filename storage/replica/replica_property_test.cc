@@ -12,6 +12,7 @@
 
 #include "common/base/planted_bug.h"
 #include "storage/replica/replica.h"
+#include "tests/cluster/election_model.h"
 
 namespace weir::replica {
 namespace {
@@ -31,6 +32,7 @@ struct Data {
 };
 struct Told {
   int64_t high_watermark;
+  std::optional<Offset> committed_end = {};
 };
 // From the leader, of one Follow.
 struct Down {
@@ -73,7 +75,9 @@ struct Node {
   // The stream that it opened, by leader.
   std::map<int, Stream> streams;
   std::deque<AskIsr> asks;
-  std::deque<Resign> resignations;
+  std::deque<ReportLogs> reports;
+  // The report's id, and whether it confirms the leader.
+  std::deque<std::pair<int64_t, bool>> verdicts;
   Offset saved_high_watermark;
 };
 
@@ -222,6 +226,7 @@ class World {
 
   void CarryOut(int n) {
     Node& node = nodes_[n];
+    node.replica->ReviewLogs({});
     while (node.replica->has_effects()) {
       for (const Effect& effect : node.replica->TakeEffects()) {
         std::visit([&](const auto& e) { Do(n, e); }, effect);
@@ -245,7 +250,7 @@ class World {
 
   void Do(int, const RaiseHighWatermark&) {}
   void Do(int n, const AskIsr& ask) { nodes_[n].asks.push_back(ask); }
-  void Do(int n, const Resign& resign) { nodes_[n].resignations.push_back(resign); }
+  void Do(int n, const ReportLogs& report) { nodes_[n].reports.push_back(report); }
   void Do(int n, const Connect& effect) {
     nodes_[n].streams[effect.leader.value()] = {};
     nodes_[n].replica->StreamOpened(now_);
@@ -330,6 +335,8 @@ class World {
         stream.down.push_back({epoch, follow.follow_id, *refused});
       } else {
         stream.feed = Feed{epoch, follow.follow_id, follow.request.offset.value()};
+        const Told told{node.replica->high_watermark().value(), node.replica->CommittedEnd()};
+        stream.down.push_back({epoch, follow.follow_id, told});
       }
     }
     CarryOut(leader);
@@ -348,6 +355,8 @@ class World {
       }
     } else if (auto* told = std::get_if<Told>(&down.body)) {
       replica.LeaderHighWatermark(down.epoch, down.follow_id, Offset(told->high_watermark));
+      if (told->committed_end)
+        replica.LeaderCommittedEnd(down.epoch, down.follow_id, *told->committed_end);
     } else if (auto* diverging = std::get_if<Diverging>(&down.body)) {
       replica.LeaderDiverges(down.epoch, down.follow_id, *diverging, EpochsOf(node), now_);
     } else {
@@ -385,7 +394,8 @@ class World {
     node.log.resize(static_cast<size_t>(left));
     node.written = node.durable = left;
     node.asks.clear();
-    node.resignations.clear();
+    node.reports.clear();
+    node.verdicts.clear();
     BreakStreams(n);
     node.streams.clear();
     for (int other = 0; other < kNodes; ++other) {
@@ -435,13 +445,20 @@ class World {
     SetIsr(std::move(isr));
   }
 
-  void Relieve(int n, const Resign& resign) {
-    if (resign.leader_epoch != record_.leader_epoch || record_.isr.size() < 2) return;
-    ++resignations_;
-    RemoveFromIsr(n);
-    record_.leader = kNoNode;
-    Elect();
-    Publish();
+  void Compare(int n) {
+    Node& node = nodes_[n];
+    for (const auto& [id, is_confirmed] : std::exchange(node.verdicts, {})) {
+      node.replica->HearVerdict(id, is_confirmed, now_);
+      CarryOut(n);
+    }
+    for (const ReportLogs& sent : std::exchange(node.reports, {})) {
+      const cluster::Verdict verdict = cluster::ElectByReport(record_, sent.report);
+      EXPECT_TRUE(verdict.losses.empty());
+      node.verdicts.emplace_back(sent.report_id, verdict.is_confirmed);
+      if (!verdict.has_elected) continue;
+      ++resignations_;
+      Publish();
+    }
   }
 
   void Fence(int n) {
@@ -463,7 +480,7 @@ class World {
 
   void Decide(int n) {
     Node& node = nodes_[n];
-    for (const Resign& resign : std::exchange(node.resignations, {})) Relieve(n, resign);
+    Compare(n);
     if (node.asks.empty() || !node.is_up) return;
     const AskIsr ask = node.asks.front();
     node.asks.pop_front();

@@ -15,7 +15,6 @@
 #include "storage/replica/pending_isr.h"
 #include "storage/replica/positions.h"
 #include "storage/replica/remote_end.h"
-#include "storage/replica/unverified_end.h"
 
 namespace weir::replica {
 
@@ -32,6 +31,15 @@ struct ReplicaConfig {
   Duration follow_expected_within = std::chrono::seconds(1);
 };
 
+// A log that has just been opened may have lost committed batches from its end without a trace.
+struct UnverifiedEnd {
+  // A leader that is sure waits for nobody, but still gives way to an eligible log that has more.
+  bool is_sure;
+  Offset saved_high_watermark;
+  // A leader has accepted this replica as its follower.
+  bool has_followed = false;
+};
+
 struct ReplicaState {
   const NodeId self;
   const ReplicaConfig config = {};
@@ -39,17 +47,17 @@ struct ReplicaState {
   Positions positions = {};
   // Invariant: never falls, but by a cut of the local log below it.
   Offset high_watermark = {};
-  // Grows over all roles, so that answers to an earlier role's Follow are never taken for ours.
-  int64_t last_follow_id = 0;
+  // Grows over all roles, so that answers to an earlier role's Follow or report are never taken for
+  // ours.
+  int64_t last_request_id = 0;
   // Of the last input.
   Instant now = {};
   PendingIsr pending_isr = {};
   std::vector<Effect> effects = {};
-  // Nothing once the replica has caught up, has appended as leader, or has had its end confirmed.
+  // Nothing once the replica has caught up as a follower, or has appended as leader.
   std::optional<UnverifiedEnd> unverified_end = {};
-  std::optional<SuspectedLoss> given_up = {};
 
-  bool is_sure() const { return !unverified_end || unverified_end->is_sure(); }
+  bool is_sure() const { return !unverified_end || unverified_end->is_sure; }
   // One past what is safe on this replica alone, as the topic's durability counts.
   Offset counted() const { return assignment.Counted(positions.written, positions.durable); }
   void RaiseTo(Offset to) {

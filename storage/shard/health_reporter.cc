@@ -62,11 +62,10 @@ void AddDamagedReplicas(const HealthReporter::Sources& sources, HealthReport& re
 }
 
 void AddSuspectedLosses(const HealthReporter::Sources& sources, HealthReport& report) {
-  for (const auto& [id, loss] : sources.partitions.SuspectedLosses()) {
-    if (loss.given_up_at) continue;
+  for (const auto& [id, end] : sources.partitions.SuspectedLosses()) {
     HealthReport::SuspectedLoss* out = report.add_suspected_losses();
     partition::PutId(id, out);
-    out->set_start_offset(loss.from.value());
+    out->set_start_offset(end.value());
     if (std::cmp_equal(report.suspected_losses_size(), kPartitionsMax)) break;
   }
 }

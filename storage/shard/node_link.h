@@ -30,6 +30,7 @@ class ShardEvents {
   // For the controller; as partition::PartitionHooks and broker::FailedReplicas say it. `session`:
   // as SessionRenewed told it last. An ask of an earlier one is made again.
   virtual void AskIsr(uint64_t session, const node::v1::ChangeIsr& ask) = 0;
+  virtual void ReportLogs(uint64_t session, const node::v1::LogReports& reports) = 0;
   virtual void FailReplica(const PartitionId& partition, LeaderEpoch epoch, bool is_lost) = 0;
   virtual void RoomChanged(const DirectoryId& directory, const broker::RoomLeft& left) = 0;
   // It works no more, and nothing is written there until the process starts again.

@@ -4,6 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <chrono>
 #include <functional>
 #include <iterator>
 #include <string>
@@ -12,12 +13,18 @@
 #include "common/metadata/cluster_config.h"
 #include "common/metadata/directory_move_rate.h"
 #include "storage/broker/moves/directory_moves.h"
+#include "storage/partition/proto_ids.h"
 #include "storage/partition/replication_service.h"
+#include "storage/partition/report_message.h"
 #include "storage/shard/feature_ports.h"
 #include "storage/sharding/shard_slot.h"
 
 namespace weir::storage {
 namespace {
+
+// After a crash every leader reports. The reports of one message share a metadata entry.
+constexpr int kReportsMax = 500;
+constexpr Duration kReportLinger = std::chrono::milliseconds(10);
 
 // One shard's part of what a whole node may do in a second.
 int64_t PartOf(int64_t bytes_per_second, size_t count) {
@@ -175,8 +182,24 @@ void ShardReplicas::AskIsr(const node::v1::ChangeIsr& ask) {
   node_.TellNode([session = session_, ask](ShardEvents& node) { node.AskIsr(session, ask); });
 }
 
-void ShardReplicas::Resign(const PartitionId& id, LeaderEpoch epoch) {
-  node_.TellNode([=](ShardEvents& node) { node.FailReplica(id, epoch, /*is_lost=*/false); });
+void ShardReplicas::ReportLogs(const PartitionId& id, const replica::ReportLogs& report) {
+  if (unsent_reports_.reports().empty()) report_timer_.Set(host_.clock.Now() + kReportLinger);
+  *unsent_reports_.add_reports() = partition::ReportMessage(id, report);
+  if (unsent_reports_.reports_size() == kReportsMax) SendReports();
+}
+
+void ShardReplicas::SendReports() {
+  report_timer_.Set(Instant::Never());
+  node_.TellNode([session = session_, reports = std::exchange(unsent_reports_, {})](
+                     ShardEvents& node) { node.ReportLogs(session, reports); });
+}
+
+void ShardReplicas::HearVerdicts(const node::v1::LogVerdicts& verdicts) {
+  for (const auto& verdict : verdicts.verdicts()) {
+    const std::optional<PartitionId> id = partition::IdOf(verdict);
+    partition::Partition* here = id ? partitions_->Find(*id) : nullptr;
+    if (here != nullptr) here->HearVerdict(verdict.report_id(), verdict.is_confirmed());
+  }
 }
 
 void ShardReplicas::SuspectsLoss(const PartitionId& id) { partitions_->NoteSuspectedLoss(id); }

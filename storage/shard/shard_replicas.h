@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/host/agreed_clock.h"
+#include "common/host/deadline_timer.h"
 #include "common/host/host.h"
 #include "storage/broker/catalog.h"
 #include "storage/broker/replicas/folder_contents.h"
@@ -63,6 +64,7 @@ class ShardReplicas final : public partition::PartitionHooks {
   // So many shards share what throttled replicas may send and take.
   void ShareThrottle(size_t shards);
   void IsrRefused(const PartitionId& id, PartitionEpoch epoch, ErrorCode code);
+  void HearVerdicts(const node::v1::LogVerdicts& verdicts);
   Answer<void> Move(const PartitionId& id, const DirectoryId& target);
   // One for each data directory.
   std::vector<broker::FolderContents> Contents() const;
@@ -78,10 +80,11 @@ class ShardReplicas final : public partition::PartitionHooks {
   std::optional<host::Endpoint> EndpointOf(NodeId node) const;
   void SetThrottles();
   void WatchThrottling();
+  void SendReports();
 
   // PartitionHooks.
   void AskIsr(const node::v1::ChangeIsr& ask) override;
-  void Resign(const PartitionId& id, LeaderEpoch epoch) override;
+  void ReportLogs(const PartitionId& id, const replica::ReportLogs& report) override;
   void SuspectsLoss(const PartitionId& id) override;
   void Opened(const PartitionId& partition) override;
   void HighWatermarkRaised(const PartitionId& partition, Offset high_watermark) override;
@@ -110,6 +113,8 @@ class ShardReplicas final : public partition::PartitionHooks {
   std::unique_ptr<broker::Scrubber> scrubber_;
 
   uint64_t session_ = 0;
+  node::v1::LogReports unsent_reports_;
+  host::DeadlineTimer report_timer_{host_.strand, [this] { SendReports(); }};
   bool is_throttling_ = false;
   size_t throttling_shards_ = 1;
   bool all_open_ = false;

@@ -69,11 +69,10 @@ void LawfulChanges::Judge(const Image& image, const metadata::Changes& changes,
                    ", and is now ", change.after->name);
     }
   }
-  bool is_next = image.index == newest_.index + 1;
   for (const auto& change : changes.partitions) {
     if (change.after) JudgeState(change.key, *change.after, findings);
     if (change.before && change.after) {
-      JudgeChange(change.key, *change.before, *change.after, is_next, findings);
+      JudgeChange(image, change.key, *change.before, *change.after, findings);
       NoteMoves(change.key, *change.before, *change.after, image.index);
     }
     if (change.is_removed() && image.topics.Contains(change.key.topic)) {
@@ -111,8 +110,8 @@ void LawfulChanges::JudgeState(const PartitionId& id, const Partition& partition
   }
 }
 
-void LawfulChanges::JudgeChange(const PartitionId& id, const Partition& before,
-                                const Partition& after, bool is_next, Findings& findings) const {
+void LawfulChanges::JudgeChange(const Image& image, const PartitionId& id, const Partition& before,
+                                const Partition& after, Findings& findings) const {
   if (after.partition_epoch <= before.partition_epoch) {
     findings.Add(Checker::kChanges, "partition ", id, " has changed, and its epoch went from ",
                  before.partition_epoch, " to ", after.partition_epoch);
@@ -129,9 +128,15 @@ void LawfulChanges::JudgeChange(const PartitionId& id, const Partition& before,
   // A move ends with the entry in which its leader says who has come in sync: that one may lead at
   // once, where the leader leaves.
   bool ends_move = before.leader != kNoNode && before.is_moving() && !after.is_moving();
+  // A running leader that has lost records leaves the ISR for any replica that continues its log.
+  const metadata::Node* last = image.nodes.Find(before.leader);
+  const bool gives_way = last != nullptr && last->state != metadata::NodeState::kFenced &&
+                         !after.IsInSync(before.leader) &&
+                         after.unclean_epoch == before.unclean_epoch;
   // Where an image was left out, somebody in between may have been in sync.
+  const bool is_next = image.index == newest_.index + 1;
   if (is_led_anew && is_next && IsStrict(id.topic) && !before.IsInSync(after.leader) &&
-      !before.IsEligible(after.leader) && !ends_move) {
+      !before.IsEligible(after.leader) && !ends_move && !gives_way) {
     findings.Add(Checker::kChanges, "partition ", id, ": node ", after.leader, " leads in epoch ",
                  after.leader_epoch, ", and was neither in sync nor eligible: before it, node ",
                  before.leader, " led", Listed(" in sync", before.isr),

@@ -33,8 +33,9 @@ class LawfulChanges {
   using PartitionChange = metadata::Change<PartitionId, metadata::Partition>;
 
   void Judge(const metadata::Image& image, const metadata::Changes& changes, Findings& findings);
-  void JudgeChange(const PartitionId& id, const metadata::Partition& before,
-                   const metadata::Partition& after, bool is_next, Findings& findings) const;
+  void JudgeChange(const metadata::Image& image, const PartitionId& id,
+                   const metadata::Partition& before, const metadata::Partition& after,
+                   Findings& findings) const;
   static void JudgeState(const PartitionId& id, const metadata::Partition& partition,
                          Findings& findings);
   void NoteMoves(const PartitionId& id, const metadata::Partition& before,

@@ -516,8 +516,8 @@ std::vector<PartitionId> Partitions::SlowHandovers() const {
   return slow;
 }
 
-std::map<PartitionId, replica::SuspectedLoss> Partitions::SuspectedLosses() const {
-  std::map<PartitionId, replica::SuspectedLoss> losses;
+std::map<PartitionId, Offset> Partitions::SuspectedLosses() const {
+  std::map<PartitionId, Offset> losses;
   for (const PartitionId& id : suspecting_) {
     const partition::Partition* here = Find(id);
     if (const auto loss = here ? here->suspected_loss() : std::nullopt) losses.emplace(id, *loss);

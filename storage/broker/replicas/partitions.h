@@ -118,7 +118,7 @@ class Partitions {
 
   std::vector<PartitionId> SlowHandovers() const;
   void NoteSuspectedLoss(const PartitionId& id) { suspecting_.insert(id); }
-  std::map<PartitionId, replica::SuspectedLoss> SuspectedLosses() const;
+  std::map<PartitionId, Offset> SuspectedLosses() const;
   // From now on, acks=1 also waits for an in-sync follower that is far behind the others.
   void AwaitAllFollowers();
   // As in SessionEvents::OnCutOff: when the node lost its session, or nothing.

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/replica/log_reporter.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+#include "common/base/ids.h"
+#include "common/base/planted_bug.h"
+#include "common/base/time.h"
+#include "common/metadata/log_report.h"
+#include "storage/replica/effects.h"
+#include "storage/replica/follow_request.h"
+#include "storage/replica/followers.h"
+#include "storage/replica/replica_state.h"
+
+namespace weir::replica {
+namespace {
+
+// News is reported at once. Without any, only the time can change the controller's decision.
+constexpr Duration kEndReportedEvery = std::chrono::seconds(5);
+constexpr Duration kCorruptionReportedEvery = std::chrono::seconds(1);
+// Nodes that start together open their logs at different speeds. It is shorter than the time after
+// which a partition is reported as stalled, which would not say why.
+constexpr Duration kLongWait = std::chrono::seconds(4);
+
+metadata::ReplicaLog OwnLog(const ReplicaState& state) {
+  return {.node = state.self,
+          .start = state.positions.start,
+          .end = state.positions.end,
+          .last_epoch = state.positions.last_epoch,
+          .is_unsure = !state.is_sure()};
+}
+
+metadata::ReplicaLog LogOf(const FollowRequest& follower) {
+  return {.node = follower.node,
+          .node_epoch = follower.node_epoch,
+          .start = follower.start,
+          .end = follower.offset,
+          .last_epoch = follower.last_epoch,
+          .previous_epoch = follower.previous_epoch,
+          .previous_epoch_end = follower.previous_epoch_end,
+          .corrupt_end = follower.corrupt_end,
+          .is_unsure = follower.is_unsure,
+          .may_lack_end = follower.may_lack_end};
+}
+
+metadata::LogReport CorruptionReport(const ReplicaState& state, const LogFaults& faults,
+                                     const Followers& followers) {
+  metadata::LogReport report{.leader = OwnLog(state),
+                             .followers = followers.Logs(),
+                             .corrupt_start = std::ranges::min(faults.corrupt_starts)};
+  for (const Offset start : faults.corrupt_starts) {
+    if (start < state.high_watermark) continue;
+    report.uncommitted_corrupt_start =
+        std::min(start, report.uncommitted_corrupt_start.value_or(start));
+  }
+  return report;
+}
+
+}  // namespace
+
+bool LogReporter::Hear(const ReplicaState& state, const FollowRequest& follower) {
+  if (!state.unverified_end) return false;
+  const metadata::ReplicaLog log = LogOf(follower);
+  const bool has_more = log.HasMoreThan(OwnLog(state));
+  metadata::ReplicaLog& heard = heard_[log.node];
+  if (heard != log) {
+    if (heard.node_epoch != log.node_epoch) waits_since_ = state.now;
+    heard = log;
+    has_news_ = true;
+    is_challenged_ = is_challenged_ || (has_more && state.assignment.IsElectable(log.node));
+  }
+  return has_more && AwaitsConfirmation(state);
+}
+
+void LogReporter::Review(ReplicaState& state, const LogFaults& faults, const Followers& followers) {
+  if (faults.corrupt_starts.empty() || AwaitsConfirmation(state)) {
+    corrupt_since_.reset();
+  } else if (!corrupt_since_) {
+    corrupt_since_ = state.now;
+    next_report_at_ = state.now + kCorruptionReportedEvery;
+  }
+  if (unanswered_id_) return;
+  const bool is_due = state.now >= next_report_at_;
+  if (AwaitsConfirmation(state) && (is_due || has_news_)) {
+    Send(state, EndReport(state, faults), waits_since_, kEndReportedEvery);
+    has_news_ = false;
+  } else if (corrupt_since_ && is_due) {
+    Send(state, CorruptionReport(state, faults, followers), *corrupt_since_,
+         kCorruptionReportedEvery);
+  }
+}
+
+metadata::LogReport LogReporter::EndReport(const ReplicaState& state,
+                                           const LogFaults& faults) const {
+  metadata::LogReport report{.leader = OwnLog(state), .awaits_confirmation = true};
+  for (const auto& [node, log] : heard_) report.followers.push_back(log);
+  if (const auto& unverified = state.unverified_end; unverified && !unverified->is_sure) {
+    report.leader.may_lack_end = faults.may_lack_end;
+    report.saved_high_watermark = unverified->saved_high_watermark;
+    report.has_followed = unverified->has_followed;
+  }
+  return report;
+}
+
+void LogReporter::Send(ReplicaState& state, metadata::LogReport report, Instant since,
+                       Duration period) {
+  report.leader_epoch = state.assignment.leader_epoch;
+  report.partition_epoch = state.assignment.partition_epoch;
+  report.waited = state.now - since;
+  next_report_at_ = since + (report.waited / period + 1) * period;
+  unanswered_id_ = ++state.last_request_id;
+  state.effects.emplace_back(ReportLogs{state.last_request_id, std::move(report)});
+}
+
+void LogReporter::HearVerdict(ReplicaState& state, int64_t report_id, bool is_confirmed) {
+  if (report_id != unanswered_id_ && !PLANTED_BUG("unsure: any verdict counts")) return;
+  unanswered_id_.reset();
+  // A follower that was heard since may have what the report lacked.
+  const bool is_outdated = has_news_ && !PLANTED_BUG("unsure: a late follower is overlooked");
+  if (!is_confirmed || is_outdated || !state.unverified_end) return;
+  state.unverified_end->is_sure = true;
+  is_challenged_ = false;
+}
+
+void LogReporter::SessionRenewed() {
+  unanswered_id_.reset();
+  next_report_at_ = {};
+}
+
+bool LogReporter::IsWaitLong(const ReplicaState& state) const {
+  return !state.is_sure() && state.now >= elected_at_ + kLongWait;
+}
+
+Instant LogReporter::NextDeadline(const ReplicaState& state) const {
+  const bool reports = !unanswered_id_ && (corrupt_since_ || AwaitsConfirmation(state));
+  const Instant next = reports ? next_report_at_ : Instant::Never();
+  return state.is_sure() || IsWaitLong(state) ? next : std::min(next, elected_at_ + kLongWait);
+}
+
+}  // namespace weir::replica
