@@ -10,7 +10,6 @@
 
 #include "common/metadata/apply.h"
 #include "common/metadata/cluster_config.h"
-#include "common/metadata/features.h"
 #include "common/metadata/leader_racks.h"
 #include "common/metadata/records.h"
 #include "controller/decide/commands.h"
@@ -40,10 +39,6 @@ class Draft {
     std::erase_if(partition.outdated, [&](NodeId node) {
       return partition.IsInSync(node) || partition.IsEligible(node) || !partition.ReplicaOn(node);
     });
-    if (!partition.suspected_losses.empty() &&
-        !metadata::RequireLevel(image_, metadata::kSuspectedLossLevel, "")) {
-      partition.suspected_losses.clear();
-    }
     const metadata::Partition* known = image_.partitions.Find(id);
     if (known && *known == partition) return;
     if (known) partition.partition_epoch = known->partition_epoch + 1;

@@ -7,6 +7,7 @@
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
 #include "common/machine/decision.h"
+#include "common/metadata/features.h"
 #include "common/metadata/image.h"
 #include "common/metadata/log_report.h"
 #include "common/metadata/topic.h"
@@ -28,7 +29,8 @@ bool IsOfPresentLeader(const metadata::Partition& known, NodeId node,
 }
 
 // Returns whether the leader is confirmed.
-bool ElectByReport(Draft& draft, NodeId node, const PartitionId& id, metadata::LogReport report) {
+bool ElectByReport(Draft& draft, NodeId node, const PartitionId& id, metadata::LogReport report,
+                   LogsCompared& outcome) {
   const metadata::Partition* known = draft.image().partitions.Find(id);
   if (known == nullptr || !IsOfPresentLeader(*known, node, report)) return false;
   // Such a leader serves as soon as it learns of the setting, so its report is no longer true.
@@ -41,6 +43,11 @@ bool ElectByReport(Draft& draft, NodeId node, const PartitionId& id, metadata::L
   rules.is_tiered = remote != nullptr && remote->is_active;
   const bool is_confirmed = ChooseLeader(*known, rules).reason == LeaderChoice::Reason::kConfirmed;
   metadata::Partition elected = Elect(*known, rules);
+  if (!elected.suspected_losses.empty() &&
+      !metadata::RequireLevel(draft.image(), metadata::kSuspectedLossLevel, "")) {
+    outcome.unrecorded_losses.emplace(id, elected.suspected_losses.front().from);
+    elected.suspected_losses.clear();
+  }
   // The new leader may be the last replica that a reassignment waited for.
   if (elected.leader != node) elected = Settled(draft.image(), id, std::move(elected));
   draft.Change(id, std::move(elected));
@@ -65,7 +72,7 @@ Decision Decide(const metadata::Image& tip, const LogReports& command, machine::
   LogsCompared outcome;
   for (const auto& [id, report] : command.reports) {
     outcome.is_confirmed.push_back(!draft.is_full() &&
-                                   ElectByReport(draft, command.node, id, report));
+                                   ElectByReport(draft, command.node, id, report, outcome));
   }
   return std::move(draft).Finish(std::move(outcome));
 }

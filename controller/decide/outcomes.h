@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <ostream>
 #include <string>
 #include <variant>
@@ -120,6 +121,8 @@ struct MirrorSynced {
 struct LogsCompared {
   // In the order of the reports: its leader may serve.
   std::vector<bool> is_confirmed;
+  // The first offsets of suspected losses that the metadata cannot hold at its feature level.
+  std::map<PartitionId, Offset> unrecorded_losses;
   bool operator==(const LogsCompared&) const = default;
 };
 // Decided as asked, or it was so already.

@@ -48,6 +48,8 @@ struct HealthFacts {
   std::map<ControllerId, node::v1::ControllerDisk> controller_disks = {};
   // These nodes have connected, and have no session until their registrations commit.
   std::set<NodeId> registering = {};
+  // As in decide::LogsCompared.
+  std::map<PartitionId, Offset> unrecorded_losses = {};
 };
 
 using Findings = std::vector<admin::v1::Finding>;

@@ -125,6 +125,13 @@ TEST_F(HealthOf, SuspectedLossesAreNamedForTwentyPartitionsAndCountedForTheRest)
   EXPECT_THAT(Told(), testing::HasSubstr("accept-loss orders/19\n? records_may_be_lost : 3 more "));
 }
 
+TEST_F(HealthOf, ALossThatTheMetadataCannotHoldYetIsReportedToo) {
+  facts_.unrecorded_losses.emplace(kFirst, Offset(5));
+  EXPECT_THAT(Told(),
+              testing::StartsWith("? records_may_be_lost topics/orders/partitions/0: "
+                                  "orders/0 may have lost acknowledged records from offset 5"));
+}
+
 TEST_F(HealthOf, ACertificateIsDueInItsLastFortnightOrItsLastFifth) {
   constexpr int64_t kHour = 3'600'000;
   auto* certificate = facts_.security.emplace_back().add_certificates();

@@ -146,7 +146,8 @@ void Health::Find(const metadata::Image& image, const quorum::Quorum& quorum,
                     .reports = reports_.Current(host_.clock.Now()),
                     .security = reports_.CurrentSecurity(host_.clock.Now()),
                     .now = host_.clock.WallNow(),
-                    .diagnoses = sessions_->degradation().diagnoses()};
+                    .diagnoses = sessions_->degradation().diagnoses(),
+                    .unrecorded_losses = sessions_->unrecorded_losses()};
   for (const auto& [id, node] : image.nodes) {
     if (const auto* disks = sessions_->DisksOf(id)) facts.disks.emplace(id, *disks);
     if (sessions_->HasOutdatedControllers(id)) facts.with_outdated_controllers.push_back(id);

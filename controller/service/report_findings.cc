@@ -106,6 +106,15 @@ void AddMissing(const std::string& topic, const std::set<std::string>& clients,
   AddFinding(findings, Finding::SEVERITY_WARNING, "missing_topic", "topics/" + topic, message);
 }
 
+void AddUnrecordedLoss(const decide::PartitionName& partition, Offset from, Findings& findings) {
+  std::ostringstream message;
+  message << partition << " may have lost acknowledged records from offset " << from
+          << " on, and gives those offsets out again. Until weir cluster upgrade has raised the "
+             "feature levels, such a finding is not stored, and a restart can end it";
+  AddFinding(findings, Finding::SEVERITY_WARNING, "records_may_be_lost", ResourceName(partition),
+             message);
+}
+
 std::string CorruptOffsets(const HealthReport::DamagedReplica& damaged) {
   std::vector<CorruptRange> ranges = {
       {Offset(damaged.start_offset()), Offset(damaged.end_offset())}};
@@ -169,10 +178,18 @@ void FindDamagedReplicas(const HealthFacts& facts, Findings& findings) {
 }
 
 void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
+  for (const auto& [id, from] : facts.unrecorded_losses) {
+    const metadata::Topic* topic = facts.image.topics.Find(id.topic);
+    if (topic != nullptr) AddUnrecordedLoss({topic->name, id.index}, from, findings);
+  }
   for (const HealthReport& report : facts.reports) {
     for (const auto& loss : report.suspected_losses()) {
       const auto partition = LedPartition(facts.image, report, loss);
       if (!partition) continue;
+      if (loss.is_given_up()) {
+        AddUnrecordedLoss(*partition, Offset(loss.start_offset()), findings);
+        continue;
+      }
       std::ostringstream message;
       message << *partition << " is unavailable, because node " << report.node_id()
               << " has crashed and must compare its log with another replica's before it leads. "

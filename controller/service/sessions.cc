@@ -506,7 +506,15 @@ void Sessions::CompareLogs(const Session& session, const node::v1::LogEnds& ends
 void Sessions::ElectByLogs(const std::shared_ptr<Session>& session,
                            const node::v1::LogReports& reports) {
   Ask(CommandFor(session->node, session->epoch, reports),
-      lifetime_.Bind([session, reports](const MetadataDriver::Told& told) {
+      lifetime_.Bind([this, session, reports](const MetadataDriver::Told& told) {
+        const auto* compared =
+            told.answer ? std::get_if<decide::LogsCompared>(&*told.answer) : nullptr;
+        if (compared != nullptr) {
+          for (const auto& [id, from] : compared->unrecorded_losses) {
+            LOG(ERROR) << id << " may have lost acknowledged records from offset " << from << " on";
+            unrecorded_losses_.emplace(id, from);
+          }
+        }
         node::v1::FromController message;
         *message.mutable_log_verdicts() = VerdictsOn(reports, told.answer);
         session->Send(message);

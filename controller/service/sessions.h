@@ -61,6 +61,8 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   bool IsRegistering(NodeId node) const { return sessions_.contains(node) && !DisksOf(node); }
   // As in the node's last heartbeat.
   bool HasOutdatedControllers(NodeId node) const;
+  // As in decide::LogsCompared, since this process started.
+  const std::map<PartitionId, Offset>& unrecorded_losses() const { return unrecorded_losses_; }
   bool WantsToStop(NodeId node) const;
   // Whether the node has no session, or lacks metadata that committed a while ago.
   bool Lags(NodeId node) const;
@@ -113,6 +115,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   Fencing fencing_;
   ClockWatch clocks_;
   DegradationWatch degradation_;
+  std::map<PartitionId, Offset> unrecorded_losses_;
   recovery::LongestLogs longest_logs_;
   // Active, and yet to be given the rest of what nobody leads.
   std::set<NodeId> half_unfenced_;
