@@ -72,6 +72,12 @@ ADDITIONS = {
         Evidence("stopped", "node-*/identity.copy", b"^crc32c="),
         Evidence("stopped", "node-*/logs-closed"),
     ],
+    24: [
+        # A snapshot without producers has 26 bytes, and then the partition's checksum.
+        Evidence("stopped", PARTITION + "*.snapshot", rb"\A.{30}\Z"),
+        # Field 16 of a PartitionRecord: a loss from offset 3 on.
+        Evidence("suspected-loss", METADATA, rb"\x82\x01\x02\x08\x03"),
+    ],
 }
 
 

@@ -37,7 +37,7 @@ std::string Upgraded(const Step& recorded, const std::string& level) {
 const std::vector<std::string>& Versions() {
   static const std::vector<std::string> versions = {
       "v1",  "v2",  "v3",  "v4",  "v5",  "v6",  "v7",  "v8",  "v9",  "v10", "v11", "v12",
-      "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22", "v23"};
+      "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22", "v23", "v24"};
   return versions;
 }
 
@@ -400,6 +400,15 @@ TEST_F(Addition, APlannedDeadLetterIsNotWrittenAgain) {
   const Listing listing = ListedIn(TextOf("v22", "dead-letter-plan.jsonl"));
   ExpectHolds(client.Records(client.Locate("jobs"), 0), listing.at({"jobs", 0}), false);
   EXPECT_EQ(client.Records(client.Locate("dlq.workers"), 0).size(), 1U) << client.trouble();
+}
+
+TEST_F(Addition, ASuspectedLossStaysUntilItIsAccepted) {
+  OldCluster cluster(PathOf("v24", "suspected-loss.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Start(&said)) << said;
+  ExpectEventually(cluster, "weir cluster health | grep 'offset 3'");
+  ExpectEventually(cluster, "weir partition accept-loss orders/0 --yes");
+  ExpectOpensWhole(cluster, "v24", "suspected-loss.jsonl", false);
 }
 
 // //tests/api:wire_test looks for the lines of the protocols.

@@ -155,10 +155,28 @@ def dead_letter_plan(stage: Stage) -> Cluster:
     return cluster
 
 
+def suspected_loss(stage: Stage) -> Cluster:
+    """An only replica has lost its journal in a crash, and the controller has recorded that."""
+    cluster = Cluster(stage, 1)
+    cluster.create("orders", "1")
+    cluster.write("orders", 3)
+    cluster.kill("node-1")
+    (cluster.folder / "node-1/journal").unlink()
+    cluster.weir("dev", "restart", "node-1")
+
+    def is_recorded() -> None:
+        assert "orders/0" in cluster.weir("partition", "accept-loss", "--all", "--dry-run")
+
+    eventually(is_recorded)
+    cluster.weir("dev", "stop")
+    return cluster
+
+
 SCENARIOS = {
     "corrupt-tail": corrupt_tail,
     "evicted-producers": evicted_producers,
     "dead-letter-plan": dead_letter_plan,
+    "suspected-loss": suspected_loss,
 }
 
 
