@@ -206,7 +206,9 @@ bool IsAwaited(const Candidates& all, NodeId node) {
   if (const ReplicaLog* log = all.LogOf(node)) {
     return !all.MayLead(node) && MayReplaceLeader(all, *log) && (all.IsElectable(node) || is_early);
   }
-  if (all.MayLead(node) && is_early && !PLANTED_BUG("unsure: active nodes are not awaited")) {
+  // The registration that has ended the last eligibility is of a node that is not active yet.
+  const bool may_be_running = all.MayLead(node) || all.rules.is_cached;
+  if (may_be_running && is_early && !PLANTED_BUG("unsure: active nodes are not awaited")) {
     return true;
   }
   return all.IsElectable(node) && !PLANTED_BUG("unsure: no eligible replica is awaited") &&

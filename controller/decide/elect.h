@@ -37,6 +37,8 @@ struct ElectionRules {
   const metadata::LogReport* logs = nullptr;
   // The log start offset is in the metadata, so a successor need not adopt the leader's.
   bool is_tiered = false;
+  // The topic has weir.durability=cache, so a crash has cost every replica its eligibility.
+  bool is_cached = false;
 };
 
 struct LeaderChoice {

@@ -33,12 +33,10 @@ bool ElectByReport(Draft& draft, NodeId node, const PartitionId& id, metadata::L
                    LogsCompared& outcome) {
   const metadata::Partition* known = draft.image().partitions.Find(id);
   if (known == nullptr || !IsOfPresentLeader(*known, node, report)) return false;
-  // Such a leader serves as soon as it learns of the setting, so its report is no longer true.
-  const bool is_cached = draft.ConfigOf(id).durability != metadata::Durability::kFlush;
-  if (is_cached && report.awaits_confirmation) return false;
   DropStaleLogs(draft.image(), report);
   ElectionRules rules = draft.RulesFor(id, *known);
   rules.logs = &report;
+  rules.is_cached = draft.ConfigOf(id).durability != metadata::Durability::kFlush;
   const metadata::RemoteLog* remote = draft.image().remote_logs.Find(id);
   rules.is_tiered = remote != nullptr && remote->is_active;
   const bool is_confirmed = ChooseLeader(*known, rules).reason == LeaderChoice::Reason::kConfirmed;

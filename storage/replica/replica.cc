@@ -43,8 +43,6 @@ void Replica::Apply(const Assignment& assignment, Instant now) {
   const bool is_same_reign =
       before.leader == assignment.leader && before.leader_epoch == assignment.leader_epoch;
   state_.pending_isr.RecordIs(assignment.partition_epoch);
-  // With `cache`, a crash may lose committed records, and costs the replica its eligibility.
-  if (!assignment.flush) state_.unverified_end.reset();
   const bool is_replica = assignment.replicas.contains(state_.self);
 
   if (!is_replica || assignment.leader == kNoNode) {

@@ -197,6 +197,13 @@ TEST_P(LostTail, ARunningReplicaTakesOverWithAMinimumOfOne) {
   ExpectAllRecords();
 }
 
+TEST_P(LostTail, TheLeaderOfACacheTopicComparesItsLogToo) {
+  Configure("topics/orders", {{"weir.durability", "cache"}});
+  LoseLastBatch(/*does_third_lag=*/true);
+  for (const NodeId node : {leader_, third_, eligible_}) Start(node, seconds(20));
+  ExpectFullRecovery();
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, LostTail, testing::Range<uint64_t>(1, 4));
 
 }  // namespace

@@ -212,15 +212,11 @@ Elected Alone(Opening opening) {
   return t;
 }
 
-TEST(UnverifiedEnd, TheOnlyReplicaAndACacheTopicWaitForNoOtherReplica) {
+TEST(UnverifiedEnd, TheOnlyReplicaWaitsForNoOtherReplica) {
   const Elected alone = Alone({});
   EXPECT_TRUE(alone.replica.serves());
   EXPECT_EQ(alone.replica.high_watermark(), kEnd);
   EXPECT_EQ(alone.losses, "");
-  Elected cached;
-  cached.record.flush = false;
-  cached.Apply();
-  EXPECT_TRUE(cached.replica.serves());
 }
 
 TEST(UnverifiedEnd, TheOnlyReplicaHasItsLossRecorded) {
