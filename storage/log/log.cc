@@ -105,6 +105,7 @@ class FileLog final : public Log {
   const std::vector<Damage>& damages() const override { return store_->damages(); }
   bool is_end_unverified() const override { return store_->end_doubt() != EndDoubt::kNone; }
   bool may_lack_end() const override { return store_->end_doubt() == EndDoubt::kMayLack; }
+  bool has_lost_start() const override { return store_->has_lost_start(); }
   void ConfirmEnd() override { store_->ConfirmEnd(); }
   void Close(Callback<void(Result<void>)> done) override { store_->Close(std::move(done)); }
 

@@ -303,6 +303,8 @@ class Log {
   // Beyond that, the journal was corrupt or bytes were set aside, so a loss has to be reported.
   virtual bool may_lack_end() const = 0;
   virtual void ConfirmEnd() = 0;
+  // It was opened without its checkpoint, so records that were deleted may be back.
+  virtual bool has_lost_start() const = 0;
 
   // Syncs everything and writes the mark of a clean stop, so that the next Open need not scan.
   virtual void Close(Callback<void(Result<void>)> done) = 0;

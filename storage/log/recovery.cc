@@ -91,6 +91,7 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   found_.may_have_gaps |= facts() ? facts()->may_have_gaps : folder_.has_gaps_marker;
   // Only the checkpoint would tell that the last segment is missing.
   const bool lacks_checkpoint = !checkpoint && (folder_.has_checkpoint_file || folder_.has_epochs);
+  found_.has_lost_start = lacks_checkpoint;
   if (lacks_checkpoint || folder_.has_corrupt_tail_marker) found_.Doubt(EndDoubt::kUnverified);
   if (facts()) found_.Doubt(facts()->end_doubt);
   if (checkpoint) {

@@ -33,6 +33,7 @@ struct Recovered {
   Damages damages;
   // As in Log.
   bool may_have_gaps = false;
+  bool has_lost_start = false;
   EndDoubt end_doubt = EndDoubt::kNone;
   // As they are in the folder.
   std::optional<Checkpoint> checkpoint;

@@ -37,6 +37,10 @@ replica::FollowAnswer Feeds::Follow(const replica::FollowRequest& request,
   if (std::holds_alternative<replica::Accepted>(answer)) {
     feeds_[request.node] = feed;
     heard_at_ = replica_.Now();
+    // The log start offset of a tiered partition is in the metadata.
+    if (replica_.log->has_lost_start() && !replica_.remote_log() && request.start > own.start) {
+      replica_.log->DeleteBefore(std::min(request.start, own.written), [](const Result<void>&) {});
+    }
   }
   replica_.settle();
   return answer;

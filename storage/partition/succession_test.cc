@@ -86,6 +86,21 @@ TEST_F(Succession, TheSuccessorKeepsDeletedRecordsDeleted) {
   EXPECT_THAT(ValuesOn(2), testing::ElementsAre("second", "third"));
 }
 
+TEST_F(Succession, ALeaderThatHasLostItsCheckpointTakesTheLogStartFromItsFollowers) {
+  ASSERT_TRUE(cluster_.Appended(1, "second", -1));
+  cluster_.node(1).partition.DeleteRecords(Offset(1), std::chrono::seconds(5),
+                                           [](const Answer<Offset>&) {});
+  cluster_.world().RunFor(std::chrono::seconds(5));
+  ASSERT_EQ(cluster_.node(2).partition.log()->start(), Offset(1));
+  KillFollowers();
+  cluster_.Kill(1);
+  cluster_.process(1).disk().CorruptByte("partition/weir-checkpoint", 20);
+  for (const int id : {1, 2, 3}) cluster_.Start(id);
+  cluster_.world().RunFor(std::chrono::seconds(5));
+  ASSERT_EQ(cluster_.leader(), 1);
+  EXPECT_EQ(cluster_.node(1).partition.log()->start(), Offset(1));
+}
+
 TEST_F(Succession, ALeaderTruncatesACorruptRangeThatWasNeverCommitted) {
   KillFollowers();
   ASSERT_TRUE(cluster_.Appended(1, "intact", 1));

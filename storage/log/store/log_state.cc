@@ -28,6 +28,7 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       folds{recovered.epochs, recovered.writers.producers, recovered.writers.transactions},
       transaction_indexes(recovered.transaction_indexes),
       may_have_gaps(recovered.may_have_gaps),
+      has_lost_start(recovered.has_lost_start),
       end_doubt(recovered.end_doubt) {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);

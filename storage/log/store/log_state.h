@@ -62,6 +62,7 @@ struct LogState {
   TransactionIndexes transaction_indexes;
   // As in Log.
   bool may_have_gaps;
+  const bool has_lost_start;
   EndDoubt end_doubt;
   RecentBatches recent;
 

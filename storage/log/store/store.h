@@ -46,6 +46,7 @@ class Store {
   bool may_have_gaps() const { return log_.may_have_gaps; }
   EndDoubt end_doubt() const { return log_.end_doubt; }
   void ConfirmEnd();
+  bool has_lost_start() const { return log_.has_lost_start; }
   std::vector<ClosedSegment> ClosedSegments() const { return log_.segments.Closed(); }
 
   // Once, before anything is appended: puts what the journal has back into the files, and tells it
