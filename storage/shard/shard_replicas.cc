@@ -243,10 +243,10 @@ void ShardReplicas::Damaged(const PartitionId& id) {
 void ShardReplicas::Failed(const PartitionId& id, const Error& error) {
   broker::Directory* directory = partitions_->DirectoryOf(id);
   if (!directory || !directory->works() || is_closing_) return;
-  // No room, too many files open, or one log that cannot be believed: the disk is as good as
+  // No room, too many files open, or one log that is corrupt or gone: the disk is as good as
   // before, and so is what else lies there.
   if (error.kind == Error::Kind::kFull || error.kind == Error::Kind::kUnavailable ||
-      error.kind == Error::Kind::kCorrupt) {
+      error.kind == Error::Kind::kCorrupt || error.kind == Error::Kind::kNotFound) {
     partitions_->OpenAgain(id);
     return WatchOpening();
   }

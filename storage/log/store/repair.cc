@@ -44,6 +44,8 @@ host::Task<Result<void>> Repair::Run(BatchSource source) {
   }
   co_await parts_.recovery_point->Refresh();
   is_running_ = false;
+  // The log's directory is gone, and only recovery makes a new one.
+  if (!outcome && outcome.error().kind == Error::Kind::kNotFound) log_->Fail(outcome.error());
   was_refused_ = !outcome && outcome.error().kind == Error::Kind::kCorrupt;
   if (log_->damages.empty()) co_return Result<void>();
   if (outcome) outcome = std::unexpected(ErrorOf(log_->damages.all().front()));
