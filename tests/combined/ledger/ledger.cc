@@ -282,7 +282,10 @@ class Ledger {
       }
     }
     for (const auto& [id, count] : copies) {
-      if (count <= dead_letters[id] * (1 + fates_.QueueRewindsOf(history_.records[id]))) continue;
+      // A restore can keep the copy, and leave out the dead letter that it was made from.
+      const bool may_lack_one = MayBeLeftOut(id, history_.dead_letter_reads, true);
+      const int sources = std::max(dead_letters[id], may_lack_one ? 1 : 0);
+      if (count <= sources * (1 + fates_.QueueRewindsOf(history_.records[id]))) continue;
       Report("duplicated", id, "is redriven " + std::to_string(count) + " times");
     }
   }
