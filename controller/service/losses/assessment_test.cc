@@ -12,6 +12,7 @@
 
 #include "common/base/ids.h"
 #include "common/metadata/image.h"
+#include "common/metadata/mirror.h"
 #include "common/metadata/node.h"
 #include "common/metadata/records.h"
 #include "common/metadata/topic.h"
@@ -56,6 +57,20 @@ class Assessing : public testing::Test {
   metadata::Image image_;
   DescribedReplicas replicas_;
 };
+
+TEST_F(Assessing, GivesUpNoStateOfTransactions) {
+  metadata::Topic topic;
+  topic.name = "__transaction_state";
+  image_.topics.Set({}, topic);
+  EXPECT_EQ(Lost(), "");
+  EXPECT_THAT(Assessed().problem, HasSubstr("open transactions"));
+}
+
+TEST_F(Assessing, GivesUpNothingThatAMirrorCanCopyAgain) {
+  image_.mirrored_topics.Set({}, metadata::MirroredTopic());
+  EXPECT_EQ(Lost(), "");
+  EXPECT_THAT(Assessed().problem, HasSubstr("source"));
+}
 
 TEST_F(Assessing, LosesWhatIsCorruptEverywhere) {
   EXPECT_EQ(Lost(), "10 to 19");
