@@ -557,7 +557,13 @@ void StorageNode::LetIn() {
   if (stopping_ || !opening_.empty() || !self || !disks_.FailuresAreKnownIn(*self)) return;
   if (marking_->epoch() != session_->epoch()) return marking_->Mark();
   session_->SetReady(true);
-  if (!std::exchange(is_serving_, true)) TellAll([](Shard& shard) { shard.SetServing(true); });
+  if (std::exchange(is_serving_, true)) return;
+  TellAll([](Shard& shard) { shard.SetServing(true); });
+  for (const identity::OpenFolder& folder : disks_.folders().open) {
+    // If it stays, the next crash reports the loss again.
+    if (disks_.Works(folder))
+      folder.disk->Remove(journal::kLossMarkerFile, [](const Result<void>&) {});
+  }
 }
 
 bool StorageNode::TakesPart() {

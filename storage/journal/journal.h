@@ -45,6 +45,9 @@ struct JournalOptions {
   // A partition with this much that is not yet durable syncs its own segment instead, so that large
   // and busy appends are written once.
   size_t backlog_bytes_max = 128 << 10;
+  // This file is created when records are lost, and has_lost_records holds for as long as it
+  // exists.
+  const char* loss_marker = nullptr;
 };
 
 struct Usage {
@@ -144,6 +147,8 @@ class Journal {
 
 // Names the file beside a journal that has the second copy of its head.
 inline constexpr char kHeadCopySuffix[] = ".head";
+// A node's JournalOptions::loss_marker. The node removes it once every log has saved its own doubt.
+inline constexpr char kLossMarkerFile[] = "journal.lost";
 
 // Opens the journal in the file `path`, or makes it. Only an I/O error or a newer format fails
 // this; corruption does not. `host` outlives the journal.

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <deque>
 #include <optional>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -41,6 +42,8 @@ class Opening {
   host::Task<Result<Opened>> Run();
 
  private:
+  // Returns whether an earlier opening has marked a loss.
+  host::Task<bool> MarkLoss(bool has_lost);
   host::Task<Result<void>> Make();
   host::Task<Result<void>> FillNew(log::FilePointer file);
   host::Task<Result<void>> SyncName();
@@ -81,8 +84,10 @@ host::Task<Result<Opened>> Opening::Run() {
   }
   const bool has_copy = (co_await log::ReadWholeFile(host_.disk, copy_path())).has_value();
   const bool is_first_start = head_ ? head_->format == FileHead::kLegacyFormat : !has_copy;
+  const bool has_lost = frames_.empty() ? exists || has_copy : opened_.has_lost_records;
+  const bool is_marked = co_await MarkLoss(has_lost);
   if (frames_.empty()) {
-    if (exists || has_copy) {
+    if (has_lost) {
       LOG(ERROR) << path_ << " is missing or unusable, and is replaced by an empty journal; "
                  << "batches that only it had must come from other replicas";
     }
@@ -90,16 +95,26 @@ host::Task<Result<Opened>> Opening::Run() {
     if (exists)
       CO_RETURN_IF_ERROR(co_await log::TruncateFile(std::exchange(opened_.file, nullptr), 0));
     CO_RETURN_IF_ERROR(co_await Make());
-    opened_.has_lost_records = exists || has_copy;
+    opened_.has_lost_records = has_lost;
   } else {
     ReportCorruption();
   }
   opened_.is_first_start = is_first_start;
   Fold();
+  opened_.has_lost_records |= is_marked;
   auto secured = co_await SecureNewest();
   if (secured) secured = co_await WriteFileHeads();
   if (!secured) co_return std::unexpected(secured.error().While("syncing " + path_));
   co_return std::move(opened_);
+}
+
+// It precedes the writes that erase the evidence. On a full disk the journal must open without it.
+host::Task<bool> Opening::MarkLoss(bool has_lost) {
+  if (options_.loss_marker == nullptr) co_return false;
+  const auto mode = has_lost ? host::OpenMode::kCreate : host::OpenMode::kRead;
+  const auto marker = co_await log::OpenFile(host_.disk, options_.loss_marker, mode);
+  if (marker && has_lost) std::ignore = co_await SyncName();
+  co_return marker.has_value();
 }
 
 // The name appears when all that belongs to a new file is on stable storage.

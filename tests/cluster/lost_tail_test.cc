@@ -204,6 +204,24 @@ TEST_P(LostTail, TheLeaderOfACacheTopicComparesItsLogToo) {
   ExpectFullRecovery();
 }
 
+TEST_P(LostTail, ALostJournalIsReportedThoughTheNodeRestartsBeforeItOpensItsLogs) {
+  ASSERT_TRUE(cluster_.CreateTopic("alone", 1, 1, {}));
+  const NodeId only = RecordOf("alone").leader;
+  Send("alone", {"value"});
+  cluster_.Kill(NameOf(only));
+  ASSERT_TRUE(cluster_.Stop(cluster_.controller_names()));
+  sim::SimDisk& disk = cluster_.world().process(NameOf(only)).disk();
+  sim::FileTree files = disk.Copy();
+  ASSERT_TRUE(files.Remove("journal"));
+  disk.PutBack(files);
+  Start(only);
+  ASSERT_TRUE(cluster_.Stop({NameOf(only)}));
+  for (const std::string& name : cluster_.controller_names()) cluster_.Restart(name);
+  Start(only, seconds(20));
+  EXPECT_THAT(Findings(), Contains("records_may_be_lost"));
+  EXPECT_THAT(disk.Files(), Not(Contains("journal.lost")));
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, LostTail, testing::Range<uint64_t>(1, 4));
 
 }  // namespace

@@ -63,6 +63,7 @@ void Directory::Fail(const Error& error) {
 void Directory::OpenJournal(journal::JournalOptions options, Callback<void(Result<void>)> done) {
   CHECK(is_owner());
   CHECK(!journal_);
+  options.loss_marker = journal::kLossMarkerFile;
   options.may_grow = [this](uint64_t bytes) { return Take(bytes); };
   host::Host host{host_.clock,  host_.strand, disk_,        host_.network,
                   host_.random, host_.work,   host_.sockets};
