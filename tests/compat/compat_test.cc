@@ -406,7 +406,7 @@ TEST_F(Addition, ASuspectedLossStaysUntilItIsAccepted) {
   OldCluster cluster(PathOf("v24", "suspected-loss.tar.xz"));
   std::string said;
   ASSERT_TRUE(cluster.Start(&said)) << said;
-  ExpectEventually(cluster, "weir cluster health | grep 'offset 3'");
+  ExpectEventually(cluster, "weir cluster health | grep 'offsets 3 and above'");
   ExpectEventually(cluster, "weir partition accept-loss orders/0 --yes");
   ExpectOpensWhole(cluster, "v24", "suspected-loss.jsonl", false);
 }
