@@ -25,6 +25,8 @@ constexpr size_t kAllStreamsBytes = 64 << 20;
 constexpr Duration kHighWatermarkWait = std::chrono::milliseconds(5);
 // What holds a throttled feed back may end otherwise than by time.
 constexpr Duration kThrottleLook = std::chrono::milliseconds(500);
+// A feed that has met a corrupt range reads again after this long.
+constexpr Duration kRepairLook = std::chrono::milliseconds(250);
 
 // In sync it is never throttled: the producers wait for it.
 bool IsThrottled(const Feed& feed, const Partition& partition) {
@@ -175,10 +177,20 @@ void FeedPump::HasRead(Feed& feed, Result<Bytes> read) {
     SendData(feed, *partition, {std::move(*read)}, *end);
     return Pump(feed, *partition);
   }
-  // What it needs is gone meanwhile, or cannot be read: it follows anew, and hears why.
   if (!read) {
     LOG_EVERY_T(WARNING, 10) << "cannot feed " << feed.name.partition << ": " << read.error();
   }
+  // The follower stays, because only who follows can supply the front of the corrupt range.
+  if (!read && read.error().kind == Error::Kind::kCorrupt) {
+    feed.is_reading = true;
+    host_.strand.RunAt(host_.clock.Now() + kRepairLook,
+                       lifetime_.Bind([this, held = feed.shared_from_this()] {
+                         held->is_reading = false;
+                         Moved(*held);
+                       }));
+    return;
+  }
+  // What it needs is gone meanwhile, or cannot be read: it follows anew, and hears why.
   partition->feeds().Unfollow(feed.follower, &feed);
   feed.OnStopped();
 }
