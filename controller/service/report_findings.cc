@@ -192,8 +192,8 @@ void FindSuspectedLosses(const HealthFacts& facts, Findings& findings) {
       }
       std::ostringstream message;
       message << *partition << " is unavailable, because node " << report.node_id()
-              << " has crashed and must compare its log with another replica's before it leads. "
-                 "Start the nodes of the other replicas. If they will not return, set the topic's "
+              << " has crashed and must compare its log with the other replicas' before it leads. "
+                 "If their nodes are stopped, start them. If they will not return, set the topic's "
                  "min.insync.replicas to 1, which gives up any records from offset "
               << loss.start_offset() << " on that only they have";
       AddFinding(findings, Finding::SEVERITY_UNHEALTHY, "leader_lacks_records",
