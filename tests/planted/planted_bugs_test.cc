@@ -53,7 +53,7 @@ constexpr Planted kPlanted[] = {
     {"degradation: an idle disk counts as fast", "equal_disks_are_slow", 20, 2},
     {"health: a stalled partition goes unreported", "a_follower_is_cut_off", 5},
     {"health: an offline node is taken for ended", "a_follower_is_cut_off", 5},
-    {"decide: every stop was clean", "one_power_loss_at_a_time", 100, 21},
+    {"decide: every stop was clean", "two_nodes_lose_power", 200, 11},
     {"decide: a copy counts as the original", "disks_are_restored", 200, 70},
     {"decide: requests are forgotten", "topics_while_controllers_die", 20, 4},
     {"decide: two replicas on one node", "leaders_are_killed", 5},
