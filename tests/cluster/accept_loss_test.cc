@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "client/driver/admin.h"
 #include "common/base/concat.h"
@@ -95,9 +96,13 @@ class AcceptLoss : public ClusterTest {
   void Corrupt(std::initializer_list<int64_t> offsets,
                const std::string& spared_and_left_off = "") {
     cluster_.world().RunFor(seconds(1));
-    ASSERT_TRUE(cluster_.Stop(cluster_.node_names()));
-    for (const std::string& node : cluster_.node_names()) {
-      if (node == spared_and_left_off) continue;
+    std::vector<std::string> nodes = cluster_.node_names();
+    // The others would wait for it if it led last.
+    if (std::erase(nodes, spared_and_left_off) > 0) {
+      ASSERT_TRUE(cluster_.Stop({spared_and_left_off}));
+    }
+    ASSERT_TRUE(cluster_.Stop(nodes));
+    for (const std::string& node : nodes) {
       for (const int64_t offset : offsets) FlipBit(node, offset);
       cluster_.Restart(node);
     }
@@ -216,9 +221,6 @@ TEST_F(AcceptLoss, NamesAnOfflineReplicaAndSparesWhatItReturnsWith) {
   Create(3);
   SendEach({"a", "b", "c"});
   const std::string spared = NameOf(RecordOf("orders").replicas.back().node);
-  cluster_.world().RunFor(seconds(1));
-  ASSERT_TRUE(cluster_.Stop({spared}));
-  cluster_.Restart(spared);
   Corrupt({1}, spared);
   const admin::v1::Effect effect = Accept().value().effect();
   ASSERT_EQ(effect.losses_size(), 1);

@@ -102,8 +102,9 @@ TEST_P(FailoverTest, FindCoordinatorNamesTheNewCoordinator) {
   };
   const int32_t coordinator = find(outsider_);
   ASSERT_TRUE(cluster_.RunUntilHealthy(seconds(10)));
-  // As in SetUp, the failure does not follow another request at once.
-  world().RunFor(seconds(1));
+  // As in SetUp, the failure does not follow another request at once. Nor does it meet a probe,
+  // whose response would still arrive from the crashed node.
+  world().RunFor(seconds(1) + PeerWatch::kProbeInterval / 2);
   cluster_.Kill(NameOfNode(coordinator));
   const int32_t successor = find(NameOfNode(coordinator % 4 + 1));
   EXPECT_NE(successor, coordinator);
