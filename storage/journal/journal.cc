@@ -59,6 +59,9 @@ class FileJournal final : public Journal {
   Tail TailOf(const PartitionId& partition) const override {
     return Knows(partition) ? writer_->TailOf(partition) : Tail();
   }
+  void Search(const PartitionId& partition, Callback<void(Result<Tail>)> done) override {
+    writer_->Search(partition, std::move(done));
+  }
   void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override {
     writer_->Read(extent, std::move(done));
   }

@@ -121,7 +121,9 @@ class Journal {
   // What the segments may lack, until Synced says that they do not; empty for a partition that it
   // does not know.
   virtual Tail TailOf(const PartitionId& partition) const = 0;
-  // Reads an extent from TailOf that has a copy. The bytes may be corrupt or short.
+  // The same of the records that it holds now. It reads every frame that is needed.
+  virtual void Search(const PartitionId& partition, Callback<void(Result<Tail>)> done) = 0;
+  // Reads an extent of a tail that has a copy. The bytes may be corrupt or short.
   virtual void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) = 0;
   // Whether corruption may have cost this opening records that it cannot name, of any partition.
   virtual bool has_lost_records() const = 0;

@@ -8,6 +8,7 @@
 
 #include "common/base/planted_bug.h"
 #include "common/host/sleep.h"
+#include "storage/journal/search.h"
 
 namespace weir::journal {
 namespace {
@@ -100,6 +101,11 @@ void Writer::Detach(const PartitionId& partition) {
 }
 
 const Tail& Writer::TailOf(const PartitionId& partition) const { return seats_.at(partition).tail; }
+
+// The ring always has a frame, so the answer comes after a read.
+void Writer::Search(const PartitionId& partition, Callback<void(Result<Tail>)> done) {
+  host::Spawn(SearchFrames(file_, id_, ring_.frames(), partition), std::move(done));
+}
 
 void Writer::Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
   file_->Read(extent.position, extent.length, std::move(done));

@@ -50,6 +50,7 @@ class Writer : public std::enable_shared_from_this<Writer> {
   void Attach(const PartitionId& partition, StreamEvents* events);
   void Detach(const PartitionId& partition);
   const Tail& TailOf(const PartitionId& partition) const;
+  void Search(const PartitionId& partition, Callback<void(Result<Tail>)> done);
   void Read(const Extent& extent, Callback<void(Result<Bytes>)> done);
   Ticket Tell(RecordHead head, Pieces batches);
   void Synced(const PartitionId& partition, Ticket mark);

@@ -113,20 +113,14 @@ class FileLog final : public Log {
   std::shared_ptr<Store> store_;
 };
 
-host::Task<Result<Bytes>> ReadCopy(journal::Journal* journal, journal::Extent extent) {
-  auto read = co_await host::Await<Result<Bytes>>(
-      [&](auto done) { journal->Read(extent, std::move(done)); });
-  if (!read) co_return std::unexpected(read.error().While("reading the journal"));
-  co_return read;
-}
-
 host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folder,
                                               LogOptions options, LogEvents* events,
                                               InDirectory in) {
   JournalCopies copies;
   if (in.journal != nullptr) {
-    copies = {.tail = in.journal->TailOf(in.partition),
-              .read = std::bind_front(ReadCopy, in.journal),
+    copies = {.journal = in.journal,
+              .partition = in.partition,
+              .tail = in.journal->TailOf(in.partition),
               .is_incomplete = in.has_crashed && in.journal->has_lost_records(),
               .is_first_start = in.journal->is_first_start()};
   }

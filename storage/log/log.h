@@ -291,7 +291,8 @@ class Log {
   // It reads the disk, and not the page cache.
   virtual void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done) = 0;
 
-  // Repairs as much as `source` can supply, while the log goes on. It fails unless all is intact.
+  // Repairs as much as the journal and `source` can supply, while the log goes on. It fails unless
+  // all is intact.
   virtual void Repair(BatchSource source, Callback<void(Result<void>)> done) = 0;
 
   // What is known to be corrupt, in the order of offsets. Truncation, deletion and repair end it.

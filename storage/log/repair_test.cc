@@ -86,6 +86,52 @@ TEST(Repair, AsksOnlyForWhatIsCorrupt) {
   }));
 }
 
+Result<Bytes> NoOtherReplica(Offset /*from*/, Offset /*to*/) {
+  return Fail(Error::Kind::kUnavailable, "there is no other replica");
+}
+
+TEST(Repair, TakesWhatTheJournalHasAlsoBehindWhatItLacks) {
+  History history = EvenHistory(5);
+  history[1] = BatchAt(1, 2, std::string(kLargeBytes, 'v'));
+  Replica t(history, {}, Flush::kJournal);
+  t.Fill();
+  for (const size_t batch : {1, 2, 4}) t.Flip(batch);
+  ASSERT_EQ(t.Reads(), ".xx.x");
+  EXPECT_FALSE(t.Repair(NoOtherReplica));
+  EXPECT_EQ(t.Reads(), ".x...");
+}
+
+TEST(Repair, KeepsTheJournalsCopiesWhileABusySegmentCloses) {
+  for (uint64_t steps = 0; steps < 100; ++steps) {
+    SCOPED_TRACE(steps);
+    Replica t(EvenHistory(6), {}, Flush::kJournal);
+    t.Fill(3);
+    t.Flip(1);
+    ASSERT_EQ(t.Reads(), ".x.---");
+    t.log->Repair(
+        [](Offset from, Offset to) -> host::Task<Result<Bytes>> {
+          co_return NoOtherReplica(from, to);
+        },
+        [](const Result<void>&) {});
+    for (uint64_t step = 0; step < steps; ++step) t.world.RunOne();
+    t.Fill();
+    ASSERT_TRUE(t.Repair(NoOtherReplica));
+    ASSERT_EQ(t.Reads(), t.intact());
+  }
+}
+
+TEST(Repair, DoesNotTakeATruncatedBatchFromTheJournal) {
+  Replica t(EvenHistory(3), {}, Flush::kJournal);
+  t.Fill();
+  ASSERT_TRUE(t.Truncate(1));
+  t.history[1] = BatchAt(1, 2, std::string(kLargeBytes, 'w'));
+  t.Fill();
+  t.Flip(1);
+  ASSERT_EQ(t.Reads(), ".x.");
+  EXPECT_FALSE(t.Repair(NoOtherReplica));
+  EXPECT_EQ(t.Reads(), ".x.");
+}
+
 TEST(Repair, WorksInTheActiveSegmentWhileAppendsGoOn) {
   for (uint64_t steps = 0; steps < 150; steps += 3) {
     SCOPED_TRACE(steps);

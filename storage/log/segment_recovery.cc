@@ -25,6 +25,7 @@
 #include "storage/log/format/recovery_table.h"
 #include "storage/log/identifier_reader.h"
 #include "storage/log/identifier_writer.h"
+#include "storage/log/journal_copies.h"
 #include "storage/log/segment.h"
 #include "storage/log/segment_scan.h"
 
@@ -65,11 +66,9 @@ class TailRecovery {
   bool lacks_evidence() const {
     return recovery_.options->flush && (journal_->is_incomplete || recovery_.is_foreign);
   }
-  const journal::Extent* JournaledAt(Offset offset) const;
   std::optional<Identifier> IdentifyByJournal(Boundary boundary) const;
   host::Task<Result<void>> TakeBatches(SegmentScan* scan);
   void CheckContinuity(ScannedBatch& batch) const;
-  host::Task<Result<Bytes>> IntactCopyOf(Identifier identifier);
   BatchEvidence EvidenceOf(const ScannedBatch& batch, const Bytes& copy) const;
   void Take(const ScannedBatch& batch);
   host::Task<Result<void>> SetAside();
@@ -119,13 +118,8 @@ host::Task<Result<RecoveredSegment>> TailRecovery::Run() {
   co_return recovered_;
 }
 
-const journal::Extent* TailRecovery::JournaledAt(Offset offset) const {
-  const auto found = std::ranges::upper_bound(journal_->tail, offset, {}, &journal::Extent::end);
-  return found != journal_->tail.end() && found->base <= offset ? &*found : nullptr;
-}
-
 std::optional<Identifier> TailRecovery::IdentifyByJournal(Boundary boundary) const {
-  const journal::Extent* extent = JournaledAt(boundary.offset);
+  const journal::Extent* extent = journal_->At(boundary.offset);
   if (extent == nullptr || extent->end > recovery_.next_base ||
       extent->end - segment_->base() > int64_t{INT32_MAX} ||
       boundary.position + extent->length > INT32_MAX) {
@@ -157,7 +151,7 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
       // The journal's record lacks the batch's checksum, so only the copy tells it from another
       // batch with the same offsets and size.
       if (!batch->slot) wanted.checksum = 0;
-      CO_ASSIGN_OR_RETURN(copy, co_await IntactCopyOf(wanted));
+      CO_ASSIGN_OR_RETURN(copy, co_await journal_->IntactCopyOf(wanted));
       if (batch->is_intact() && !copy.empty() && copy.view() != batch->bytes) {
         batch->fault = "it is not the batch that the journal has";
       }
@@ -209,18 +203,6 @@ void TailRecovery::CheckContinuity(ScannedBatch& batch) const {
            .end = is_followed ? found.end : Offset::Max(),
            .position = found.position,
            .size = found.size};
-}
-
-// Returns no bytes if the journal has none.
-host::Task<Result<Bytes>> TailRecovery::IntactCopyOf(Identifier identifier) {
-  const journal::Extent* extent = JournaledAt(identifier.end - int64_t{1});
-  if (extent == nullptr || !extent->has_copy) co_return Bytes();
-  CO_ASSIGN_OR_RETURN(Bytes copy, co_await journal_->read(*extent));
-  const auto header = records::ParseBatch(copy.view());
-  if (!header || !identifier.Describes(*header) || copy.size() != identifier.size) {
-    co_return Bytes();
-  }
-  co_return copy;
 }
 
 BatchEvidence TailRecovery::EvidenceOf(const ScannedBatch& batch, const Bytes& copy) const {

@@ -8,28 +8,17 @@
 #include <functional>
 #include <string>
 
-#include "common/base/bytes.h"
 #include "common/base/error.h"
 #include "common/base/ids.h"
 #include "common/host/disk.h"
 #include "common/host/task.h"
-#include "storage/journal/tail.h"
 #include "storage/log/end_doubt.h"
+#include "storage/log/journal_copies.h"
 #include "storage/log/log.h"
 #include "storage/log/segment.h"
 #include "storage/log/segment_scan.h"
 
 namespace weir::log {
-
-// What the journal has of a log.
-struct JournalCopies {
-  journal::Tail tail;
-  std::function<host::Task<Result<Bytes>>(journal::Extent)> read;
-  // It is corrupt, and may lack batches that were durable.
-  bool is_incomplete = false;
-  // As in Journal.
-  bool is_first_start = false;
-};
 
 struct SegmentRecovery {
   std::string folder;

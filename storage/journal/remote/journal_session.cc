@@ -50,10 +50,6 @@ void JournalSession::Attach(const PartitionId& partition) {
 
 void JournalSession::Detach(const PartitionId& partition) { attachments_.erase(partition); }
 
-void JournalSession::Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
-  journal_.Read(extent, std::move(done));
-}
-
 void JournalSession::Append(const PartitionId& partition, Offset base, Offset end,
                             LeaderEpoch epoch, Pieces batches) {
   const std::optional<Ticket> ticket =
@@ -74,11 +70,6 @@ void JournalSession::AppendIdentifier(const PartitionId& partition, Offset base,
 
 void JournalSession::ForgetAttached(const PartitionId& partition) {
   AddTicket(StreamOf(partition).Forget());
-}
-
-void JournalSession::ForgetDetached(const PartitionId& partition,
-                                    Callback<void(Result<void>)> done) {
-  journal_.Forget(partition, std::move(done));
 }
 
 void JournalSession::Synced(const PartitionId& partition, Ticket mark) {

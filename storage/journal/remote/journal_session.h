@@ -32,16 +32,17 @@ class JournalSession {
   JournalSession(const JournalSession&) = delete;
   JournalSession& operator=(const JournalSession&) = delete;
 
+  // For the calls that have no ticket.
+  Journal& journal() { return journal_; }
+
   // These are the calls of Journal and Stream.
   void Attach(const PartitionId& partition);
   void Detach(const PartitionId& partition);
-  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done);
   void Append(const PartitionId& partition, Offset base, Offset end, LeaderEpoch epoch,
               Pieces batches);
   void AppendIdentifier(const PartitionId& partition, Offset base, Offset end, LeaderEpoch epoch,
                         uint32_t length);
   void ForgetAttached(const PartitionId& partition);
-  void ForgetDetached(const PartitionId& partition, Callback<void(Result<void>)> done);
   void Synced(const PartitionId& partition, Ticket mark);
 
  private:

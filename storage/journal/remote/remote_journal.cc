@@ -25,11 +25,6 @@ struct RemoteJournal::State final : SessionEvents {
   void Send(Calls::Message call) {
     if (calls) calls->Send(std::move(call));
   }
-  void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
-    Send([extent, done = host::Homebound(here, std::move(done))](JournalSession& session) mutable {
-      session.Read(extent, std::move(done));
-    });
-  }
   Ticket NextTicket(const PartitionId& partition) {
     return entries.at(partition).newest = ++progress.newest;
   }
@@ -161,8 +156,17 @@ Tail RemoteJournal::TailOf(const PartitionId& partition) const {
   return Knows(partition) ? state_->entries.at(partition).tail : Tail();
 }
 
+void RemoteJournal::Search(const PartitionId& partition, Callback<void(Result<Tail>)> done) {
+  state_->Send([partition, done = host::Homebound(state_->here, std::move(done))](
+                   JournalSession& session) mutable {
+    session.journal().Search(partition, std::move(done));
+  });
+}
+
 void RemoteJournal::Read(const Extent& extent, Callback<void(Result<Bytes>)> done) {
-  state_->Read(extent, std::move(done));
+  state_->Send(
+      [extent, done = host::Homebound(state_->here, std::move(done))](
+          JournalSession& session) mutable { session.journal().Read(extent, std::move(done)); });
 }
 
 bool RemoteJournal::has_lost_records() const { return state_->has_lost_records; }
@@ -187,7 +191,7 @@ void RemoteJournal::Forget(const PartitionId& partition, Callback<void(Result<vo
       });
   state_->Send([partition, forgotten = host::Homebound(state_->here, std::move(forgotten))](
                    JournalSession& session) mutable {
-    session.ForgetDetached(partition, std::move(forgotten));
+    session.journal().Forget(partition, std::move(forgotten));
   });
 }
 

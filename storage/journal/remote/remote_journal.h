@@ -39,6 +39,7 @@ class RemoteJournal final : public Journal {
   // Stays true until Forget completes, even if the journal has overwritten the records.
   bool Knows(const PartitionId& partition) const override;
   Tail TailOf(const PartitionId& partition) const override;
+  void Search(const PartitionId& partition, Callback<void(Result<Tail>)> done) override;
   void Read(const Extent& extent, Callback<void(Result<Bytes>)> done) override;
   bool has_lost_records() const override;
   bool is_first_start() const override;

@@ -183,11 +183,6 @@ TEST_F(Changing, AnEmptiedLogBeginsWhereItWasTold) {
   EXPECT_EQ(again.end, Offset(100));
 }
 
-host::Task<Result<Bytes>> CopyIn(journal::Journal* journal, journal::Extent extent) {
-  co_return co_await host::Await<Result<Bytes>>(
-      [&](auto done) { journal->Read(extent, std::move(done)); });
-}
-
 TEST_F(Changing, WhatTheJournalHasComesBackBehindTheFiles) {
   const PartitionId id{TopicId(Uuid::FromRandom(1, 1)), PartitionIndex(0)};
   std::unique_ptr<journal::Journal> journal;
@@ -214,7 +209,7 @@ TEST_F(Changing, WhatTheJournalHasComesBackBehindTheFiles) {
 
   Appender appender(*log, ground->files, ground->syncer, ground->point, 0);
   JournalReplay replay(*log, ground->syncer, ground->point, appender,
-                       {journal->TailOf(id), std::bind_front(CopyIn, journal.get())});
+                       {journal.get(), id, journal->TailOf(id)});
   Await(replay.Run({journal.get(), id}));
   EXPECT_EQ(log->ends.end, Offset(10));
   EXPECT_EQ(*File(RecordsName(Offset(6))), RecordsFrom(6, 4));

@@ -57,14 +57,9 @@ host::Task<Result<void>> JournalReplay::PutBack(Journaled& journaled) {
 host::Task<Result<void>> JournalReplay::PutBackExtent(journal::Extent extent) {
   constexpr size_t kWrittenAtOnce = 256;
   if (extent.end <= log_.ends.end) co_return Result<void>();
-  Bytes batch;
-  if (extent.has_copy) {
-    CO_ASSIGN_OR_RETURN(batch, co_await copies_.read(extent));
-  }
-  const Identifier identifier{
-      .base = Offset(0), .end = extent.end, .size = extent.length, .epoch = extent.epoch};
-  const auto header = records::ParseBatch(batch.view());
-  if (!header || !identifier.Describes(*header)) {
+  CO_ASSIGN_OR_RETURN(Bytes batch, co_await copies_.IntactCopyAt(extent.base));
+  const auto header = records::ParseHeader(batch.view());
+  if (!header) {
     lost_epochs_.push_back({extent.epoch, std::max(extent.base, log_.ends.end)});
     co_return Result<void>();
   }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "common/host/disk.h"
 #include "common/host/sleep.h"
 #include "common/host/task.h"
+#include "storage/journal/tail.h"
 #include "storage/log/damage.h"
 #include "storage/log/damages.h"
 #include "storage/log/files.h"
@@ -32,18 +34,24 @@ namespace weir::log {
 
 host::Task<Result<void>> Repair::Run(BatchSource source) {
   co_await host::Yield(log_->host.strand);
-  if (std::exchange(is_running_, true)) {
+  if (source_) {
     co_return weir::Fail(Error::Kind::kUnavailable, "an earlier repair is still running");
   }
+  source_ = std::move(source);
+  co_await SearchJournal();
   co_await parts_.recovery_point->Refresh();
   Result<void> outcome;
   for (const SegmentPointer& segment : std::vector(log_->segments.all())) {
     if (log_->damages.Find(segment->base(), segment->end()) == nullptr) continue;
-    auto repaired = co_await RepairSegment(segment, source);
+    auto repaired = co_await RepairSegment(segment);
     if (outcome) outcome = std::move(repaired);
   }
   co_await parts_.recovery_point->Refresh();
-  is_running_ = false;
+  source_ = nullptr;
+  std::erase_if(journaled_.tail, [this](const journal::Extent& extent) {
+    return log_->damages.Find(extent.base, extent.end) == nullptr;
+  });
+  journaled_.tail.shrink_to_fit();
   // The log's directory is gone, and only recovery makes a new one.
   if (!outcome && outcome.error().kind == Error::Kind::kNotFound) log_->Fail(outcome.error());
   was_refused_ = !outcome && outcome.error().kind == Error::Kind::kCorrupt;
@@ -52,8 +60,39 @@ host::Task<Result<void>> Repair::Run(BatchSource source) {
   co_return outcome;
 }
 
-host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment, BatchSource source) {
-  CO_RETURN_IF_ERROR(co_await Survey(segment, source));
+// Below the recovery point, compaction may have removed records that the journal still has.
+host::Task<void> Repair::SearchJournal() {
+  const auto& checkpoint = parts_.recovery_point->checkpoint();
+  const Offset from = checkpoint ? checkpoint->end : Offset(0);
+  if (journaled_.journal == nullptr || !log_->options.flush || log_->turns.IsOver() ||
+      log_->turns.HasChanges() || log_->damages.Find(from, Offset::Max()) == nullptr) {
+    co_return;
+  }
+  const uint64_t cuts = std::exchange(journaled_cuts_, log_->segments.seen().cuts);
+  std::erase_if(journaled_.tail, [&](const journal::Extent& extent) {
+    return cuts != journaled_cuts_ || extent.end > from;
+  });
+  const auto found = co_await host::Await<Result<journal::Tail>>(
+      [&](auto done) { journaled_.journal->Search(journaled_.partition, std::move(done)); });
+  for (const journal::Extent& extent : found.value_or(journal::Tail())) {
+    if (extent.end > from) journaled_.tail.push_back(extent);
+  }
+}
+
+host::Task<Result<Bytes>> Repair::Supply(Offset from, Offset to) {
+  if (!log_->turns.IsOver() && journaled_cuts_ == log_->segments.seen().cuts) {
+    auto copy = co_await journaled_.IntactCopyAt(from);
+    if (copy && !copy->empty()) co_return copy;
+  }
+  if (outage_) co_return std::unexpected(*outage_);
+  auto fetched = co_await source_(from, to);
+  if (!fetched && fetched.error().kind == Error::Kind::kUnavailable) outage_ = fetched.error();
+  co_return fetched;
+}
+
+host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment) {
+  outage_.reset();
+  CO_RETURN_IF_ERROR(co_await Survey(segment));
   if (log_->damages.Find(segment->base(), segment->end()) == nullptr) co_return Result<void>();
   if (PLANTED_BUG("log: damage is forgotten, not mended")) {
     log_->damages.Remove(segment->base(), segment->end());
@@ -65,7 +104,7 @@ host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment, BatchSour
       log_->Path(FileName{segment->base(), FileKind::kRecords, FileStage::kMended}.ToString());
   CO_ASSIGN_OR_RETURN(SegmentScan scan,
                       co_await parts_.files->Scan(segment, {.cache = PageCache::kBypass}));
-  auto fresh = co_await RewriteSegment(log_, &scan, path, std::move(source));
+  auto fresh = co_await RewriteSegment(log_, &scan, path, std::bind_front(&Repair::Supply, this));
   if (!fresh) {
     // Recovery removes the file otherwise.
     std::ignore = co_await RemovePath(log_->host.disk, path);
@@ -75,7 +114,7 @@ host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment, BatchSour
   co_return co_await parts_.replacer->Replace(std::vector(1, segment->base()), *std::move(fresh));
 }
 
-host::Task<Result<void>> Repair::Survey(SegmentPointer segment, BatchSource source) {
+host::Task<Result<void>> Repair::Survey(SegmentPointer segment) {
   const Segments::Seen before = log_->segments.seen();
   if (log_->turns.IsOver() || !log_->segments.Contains(segment)) co_return log_->Changed();
   Result<Bytes> answer;
@@ -94,8 +133,8 @@ host::Task<Result<void>> Repair::Survey(SegmentPointer segment, BatchSource sour
       if (batch.is_intact() && found.base >= to) break;
       if (batch.is_intact() || found.end <= log_->ends.start) continue;
       if (!corrupt.Add(scan.DamageOf(batch)) || !should_ask) continue;
-      answer = co_await source(std::max(found.base, log_->ends.start), found.end);
-      should_ask = !answer && answer.error().kind != Error::Kind::kUnavailable;
+      answer = co_await Supply(std::max(found.base, log_->ends.start), found.end);
+      should_ask = !answer;
     }
     if (!co_await log_->IsUnchangedSince(before)) co_return log_->Changed();
     corrupt.Remove(Offset(0), log_->ends.start);

@@ -62,8 +62,6 @@ class SegmentRewrite {
   Offset next_;
   // The last batch in the new file ends here.
   Offset appended_end_;
-  // Otherwise each further request would wait for its timeout.
-  bool is_source_online_ = true;
   uint64_t corrupt_bytes_ = 0;
   uint64_t fetched_bytes_ = 0;
 };
@@ -114,16 +112,13 @@ host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt) {
 }
 
 host::Task<Result<void>> SegmentRewrite::FetchUpTo(Offset end) {
-  while (next_ < end && is_source_online_) {
+  while (next_ < end) {
     // One request also covers the corrupt batches that follow, unless the source lacks some.
     const Damage* known = log_->damages.Find(next_, end);
     const Offset to = known != nullptr ? std::min(known->to, scan_->end().offset) : end;
     auto fetched = co_await Fetch(next_, std::max(to, end));
     if (!fetched && to > end) fetched = co_await Fetch(next_, end);
-    if (!fetched) {
-      is_source_online_ = fetched.error().kind != Error::Kind::kUnavailable;
-      break;
-    }
+    if (!fetched) break;
     CO_RETURN_IF_ERROR(co_await Flush(kWriteBytes));
   }
   co_return Result<void>();
