@@ -62,10 +62,7 @@ class TailRecovery {
 
  private:
   bool is_last() const { return recovery_.next_base == Offset::Max(); }
-  // Nothing says which of the last batches were acknowledged, so any may have been.
-  bool lacks_evidence() const {
-    return recovery_.options->flush && (journal_->is_incomplete || recovery_.is_foreign);
-  }
+  bool LacksEvidence(const ScannedBatch& batch) const;
   std::optional<Identifier> IdentifyByJournal(Boundary boundary) const;
   host::Task<Result<void>> TakeBatches(SegmentScan* scan);
   void CheckContinuity(ScannedBatch& batch) const;
@@ -165,9 +162,10 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
     if (decision == RecoveryDecision::kEndLog) {
       LOG(WARNING) << path_ << " is cut at position " << segment_->bytes() << " of " << file_bytes_
                    << ": " << batch->fault;
-      recovered_.end_doubt = lacks_evidence() ? EndDoubt::kMayLack : EndDoubt::kUnverified;
+      const bool lacks_evidence = LacksEvidence(*batch);
+      recovered_.end_doubt = lacks_evidence ? EndDoubt::kMayLack : EndDoubt::kUnverified;
       const bool lacks_identifiers = recovery_.options->flush && !identified_.looks_complete;
-      if (lacks_evidence() || lacks_identifiers) CO_RETURN_IF_ERROR(co_await SetAside());
+      if (lacks_evidence || lacks_identifiers) CO_RETURN_IF_ERROR(co_await SetAside());
       break;
     }
     if (decision == RecoveryDecision::kRestore) {
@@ -205,6 +203,14 @@ void TailRecovery::CheckContinuity(ScannedBatch& batch) const {
            .size = found.size};
 }
 
+// Whether nothing can say if the batch was acknowledged, so that it may have been.
+bool TailRecovery::LacksEvidence(const ScannedBatch& batch) const {
+  if (recovery_.options->flush) return journal_->is_incomplete || recovery_.is_foreign;
+  // A `cache` log acknowledges a batch once the file has all of it, and records nothing. Only other
+  // replicas could tell.
+  return !recovery_.options->has_other_replicas && !batch.is_cut_short();
+}
+
 BatchEvidence TailRecovery::EvidenceOf(const ScannedBatch& batch, const Bytes& copy) const {
   const Boundary back = batch.identifier.back();
   const bool is_journaled = !journal_->tail.empty() && journal_->tail.back().end >= back.offset;
@@ -212,7 +218,7 @@ BatchEvidence TailRecovery::EvidenceOf(const ScannedBatch& batch, const Bytes& c
   return {.is_intact = batch.is_intact(),
           .has_intact_copy = !copy.empty(),
           .was_durable = !is_last() || is_journaled || back.position <= identified_.synced_position,
-          .lacks_evidence = lacks_evidence(),
+          .lacks_evidence = LacksEvidence(batch),
           .has_known_end = back.offset != Offset::Max()};
 }
 

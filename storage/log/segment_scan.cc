@@ -30,6 +30,8 @@ ScannedBatch CorruptBatch(std::string fault) { return {.fault = std::move(fault)
 
 }  // namespace
 
+bool ScannedBatch::is_cut_short() const { return fault == kCutShort; }
+
 SegmentScan::SegmentScan(std::string path, FilePointer records, IdentifierReader identifiers,
                          Offset base, Boundary end, ScanOptions options)
     : path_(std::move(path)),
@@ -98,7 +100,9 @@ std::optional<ScannedBatch> SegmentScan::Parse(uint64_t position, uint64_t limit
   const auto header = records::ParseHeader(*bytes);
   if (!header) return CorruptBatch(header.error().message);
   if (std::string fault = check(*header); !fault.empty()) return CorruptBatch(std::move(fault));
-  if (position + header->size() > limit) return CorruptBatch("the batch is longer than its place");
+  if (position + header->size() > limit) {
+    return CorruptBatch(limit == end_.position ? kCutShort : "the batch is longer than its place");
+  }
   if (!options_.wants_records || options_.wants_records(*header)) {
     bytes = Peek(position, header->size());
     if (!bytes) return std::nullopt;

@@ -48,6 +48,8 @@ struct ScannedBatch {
   std::string_view bytes;
 
   bool is_intact() const { return fault.empty(); }
+  // The file ends within or before the batch.
+  bool is_cut_short() const;
 };
 
 struct ScanOptions {

@@ -22,7 +22,8 @@ struct BatchEvidence {
   bool has_intact_copy = false;
   // The journal names it or a later batch, or its segment is recorded as synced beyond it.
   bool was_durable = false;
-  // The journal could not say so, because it is corrupt or an earlier version has written it.
+  // Nothing could say so: the journal is corrupt or an earlier version's, or this is the only
+  // replica of a `cache` topic.
   bool lacks_evidence = false;
   // An identifier, the next batch or the next segment says at which offset the log goes on.
   bool has_known_end = false;
