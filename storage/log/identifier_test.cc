@@ -17,6 +17,7 @@
 #include "common/host/disk.h"
 #include "common/host/task.h"
 #include "common/records/batch.h"
+#include "common/records/marker.h"
 #include "storage/log/corruption_fixture.h"
 #include "storage/log/files.h"
 #include "storage/log/identifier_reader.h"
@@ -49,6 +50,19 @@ TEST(IdentifierCodec, DecodesWhatItEncodes) {
   }
 }
 
+TEST(IdentifierCodec, KeepsTheOutcomeOfAMarker) {
+  for (const int64_t producer : {int64_t{0}, int64_t{5'000'000'007}, INT64_MAX}) {
+    for (const bool commits : {false, true}) {
+      const records::Marker marker{{ProducerId(producer), ProducerEpoch(2)}, commits};
+      const std::string batch = Stamped(records::BatchOf(marker, {0}), kSegmentBase.value() + 7, 3);
+      const Identifier identifier = Identifier::Of(HeaderOf(batch), 500, batch);
+      EXPECT_EQ(identifier.outcome, TransactionOutcome(ProducerId(producer), commits));
+      EXPECT_EQ(IdentifierCodec(kFolder, kSegmentBase).Decode(SlotOf(identifier, 4), 4),
+                identifier);
+    }
+  }
+}
+
 TEST(IdentifierCodec, RejectsAFlippedBitZerosAndAShortSlot) {
   const IdentifierCodec codec(kFolder, kSegmentBase);
   for (size_t bit = 0; bit < 8 * kSlot; ++bit) {
@@ -74,7 +88,7 @@ TEST(IdentifierCodec, AcceptsASlotWhileItsPartitionMovesToAnotherDirectory) {
 
 TEST(Identifier, DescribesNoBatchWithAnotherOffsetLengthEpochOrChecksum) {
   const std::string batch = BatchAt(12, 3, "value");
-  const Identifier identifier = Identifier::Of(HeaderOf(batch), 0);
+  const Identifier identifier = Identifier::Of(HeaderOf(batch), 0, batch);
   EXPECT_TRUE(identifier.Describes(HeaderOf(batch)));
   for (size_t bit = 0; bit < 8 * records::kChecksumCoversFrom; ++bit) {
     std::string other = batch;

@@ -102,6 +102,9 @@ class FileLog final : public Log {
   void Repair(BatchSource source, Callback<void(Result<void>)> done) override {
     store_->Repair(std::move(source), std::move(done));
   }
+  void Substitutes(Offset from, Offset to, Callback<void(Result<Bytes>)> done) override {
+    store_->Substitutes(from, to, std::move(done));
+  }
   const std::vector<Damage>& damages() const override { return store_->damages(); }
   bool is_end_unverified() const override { return store_->end_doubt() != EndDoubt::kNone; }
   bool may_lack_end() const override { return store_->end_doubt() == EndDoubt::kMayLack; }

@@ -295,6 +295,11 @@ class Log {
   // all is intact.
   virtual void Repair(BatchSource source, Callback<void(Result<void>)> done) = 0;
 
+  // Batches that can repair the corrupt offsets [from, to) of one segment if nobody has them: an
+  // empty one at the last offset and wherever a leader epoch begins, and the markers. Each has one
+  // offset, so that it fits the log of a replica that returns with some of the original batches.
+  virtual void Substitutes(Offset from, Offset to, Callback<void(Result<Bytes>)> done) = 0;
+
   // What is known to be corrupt, in the order of offsets. Truncation, deletion and repair end it.
   virtual const std::vector<Damage>& damages() const = 0;
 

@@ -172,7 +172,7 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
       const uint64_t position = batch->identifier.position;
       CO_RETURN_IF_ERROR(co_await WriteFile(records_, position, Pieces(1, copy)));
       batch->header = *records::ParseHeader(copy.view());
-      batch->identifier = Identifier::Of(batch->header, position);
+      batch->identifier = Identifier::Of(batch->header, position, copy.view());
       batch->bytes = copy.view();
       batch->fault.clear();
     }

@@ -113,7 +113,7 @@ std::optional<ScannedBatch> SegmentScan::Parse(uint64_t position, uint64_t limit
     }
   }
   return ScannedBatch{
-      .identifier = Identifier::Of(*header, position), .header = *header, .bytes = *bytes};
+      .identifier = Identifier::Of(*header, position, *bytes), .header = *header, .bytes = *bytes};
 }
 
 std::optional<ScannedBatch> SegmentScan::Next() {

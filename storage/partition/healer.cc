@@ -11,7 +11,6 @@
 #include "common/edge/refusal_status.h"
 #include "proto/node/replication.pb.h"
 #include "storage/partition/partition.h"
-#include "storage/partition/placeholders.h"
 #include "storage/partition/proto_ids.h"
 #include "storage/partition/words.h"
 
@@ -134,13 +133,10 @@ host::Task<Result<Bytes>> Healer::Supply(std::weak_ptr<Healer*> healer, uint64_t
   const log::Damage* lost = (*healer.lock())->accepted_->ranges.Find(from, from + 1);
   // With kUnavailable, the log would not ask for the ranges behind this one.
   if (lost == nullptr) co_return Fail(Error::Kind::kCorrupt, fetched.error().message);
-  to = std::min(to, lost->to);
-  CO_ASSIGN_OR_RETURN(
-      const auto aborted,
-      co_await host::Await<Result<std::vector<log::AbortedTransaction>>>(
-          [&](auto done) { accepting_log()->FindAborted(from, to, std::move(done)); }));
-  if (accepting_log() == nullptr) co_return fetched;
-  co_return Placeholders(*accepting_log(), from, to, aborted);
+  auto substitutes = co_await host::Await<Result<Bytes>>([&](auto done) {
+    accepting_log()->Substitutes(from, std::min(to, lost->to), std::move(done));
+  });
+  co_return accepting_log() == nullptr ? fetched : substitutes;
 }
 
 host::Task<Result<Bytes>> Healer::Fetch(std::weak_ptr<Healer*> healer, uint64_t round, Offset from,

@@ -45,7 +45,7 @@ class Healer {
 
   // Something of it is damaged.
   void Heal(const PartitionId& id);
-  // On the leader. The next repair writes placeholders for what no other replica supplies.
+  // On the leader. The next repair writes substitutes for what no other replica supplies.
   void GiveUp(const PartitionId& id, AcceptedLoss loss);
 
   // Of which something is, as far as is known.
@@ -71,7 +71,7 @@ class Healer {
   void ServeNext();
   void Begin();
   void Discard(Partition& partition, const log::Damage& damage);
-  // A log::BatchSource: Fetch, and then placeholders for a loss that is accepted.
+  // A log::BatchSource: Fetch, and then substitutes for a loss that is accepted.
   static host::Task<Result<Bytes>> Supply(std::weak_ptr<Healer*> healer, uint64_t round,
                                           Offset from, Offset to);
   // Null once the round is over.

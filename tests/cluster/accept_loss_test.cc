@@ -276,17 +276,18 @@ TEST_F(AcceptLoss, KeepsATransactionAbortedWhoseMarkerIsLost) {
   EXPECT_THAT(ReadCommitted(), ElementsAre("committed", "later", "last"));
 }
 
-TEST_F(AcceptLoss, LeavesATransactionWithoutItsCommitMarkerHangingOnANewReplica) {
+TEST_F(AcceptLoss, KeepsATransactionCommittedWhoseMarkerIsLost) {
   Create(1);
   coordinated::Transactor producer(agent_, "till", seconds(600));
-  Transact(producer, "a", true);
-  SendEach({"b"});
-  Corrupt({1});
+  Transact(producer, "first", true);
+  Transact(producer, "aborted", false);
+  Transact(producer, "last", true);
+  SendEach({"plain"});
+  Corrupt({1, 5});
   AcceptAll();
-  EXPECT_THAT(ReadCommitted(), ElementsAre("a", "b"));
+  EXPECT_THAT(ReadCommitted(), ElementsAre("first", "last", "plain"));
   MoveToNewReplica();
-  cluster_.world().RunFor(std::chrono::minutes(25));
-  EXPECT_THAT(Findings(), HasSubstr("hanging_transaction"));
+  EXPECT_THAT(ReadCommitted(), ElementsAre("first", "last", "plain"));
 }
 
 TEST_F(AcceptLoss, LetsCompactionGoOn) {

@@ -14,6 +14,7 @@
 #include "common/codec/reader.h"
 #include "common/codec/writer.h"
 #include "common/records/batch.h"
+#include "common/records/marker.h"
 
 namespace weir::log {
 namespace {
@@ -21,16 +22,30 @@ namespace {
 constexpr size_t kFieldBytes = IdentifierCodec::kSlotBytes - sizeof(uint32_t);
 // A segment has less than 2 GiB, so a position leaves this bit free.
 constexpr uint32_t kSyncedBit = 1U << 31U;
+// An offset relative to its segment leaves this one free, and a producer id the next.
+constexpr uint32_t kMarkerBit = 1U << 31U;
+constexpr uint64_t kCommitBit = uint64_t{1} << 63U;
+constexpr uint64_t kMarkerBytes = 78;
+
+std::optional<TransactionOutcome> OutcomeIn(const records::BatchHeader& header,
+                                            std::string_view batch) {
+  if (batch.size() != kMarkerBytes || header.last_offset_delta != 0) return std::nullopt;
+  const auto marker = records::MarkerIn(header, batch.substr(records::kHeaderBytes));
+  if (!marker || marker->producer.id < ProducerId(0)) return std::nullopt;
+  return TransactionOutcome{marker->producer.id, marker->commits};
+}
 
 }  // namespace
 
-Identifier Identifier::Of(const records::BatchHeader& header, uint64_t position) {
+Identifier Identifier::Of(const records::BatchHeader& header, uint64_t position,
+                          std::string_view batch) {
   return {.base = header.base_offset,
           .end = header.end_offset(),
           .position = position,
           .size = header.size(),
           .epoch = header.leader_epoch,
-          .checksum = header.checksum};
+          .checksum = header.checksum,
+          .outcome = OutcomeIn(header, batch)};
 }
 
 bool Identifier::Describes(const records::BatchHeader& header) const {
@@ -65,11 +80,21 @@ uint32_t IdentifierCodec::ChecksumOf(std::string_view fields, uint64_t slot) con
 
 void IdentifierCodec::Encode(const Identifier& identifier, uint64_t slot, std::string* out) const {
   codec::Writer writer(out);
-  writer.Fixed(static_cast<uint32_t>(identifier.base - segment_base_));
-  writer.Fixed(static_cast<uint32_t>(identifier.end - segment_base_));
+  auto base = static_cast<uint32_t>(identifier.base - segment_base_);
+  auto end = static_cast<uint32_t>(identifier.end - segment_base_);
+  auto size = static_cast<uint32_t>(identifier.size);
+  if (const auto& outcome = identifier.outcome) {
+    const uint64_t bits =
+        static_cast<uint64_t>(outcome->producer.value()) | (outcome->commits ? kCommitBit : 0);
+    base |= kMarkerBit;
+    end = static_cast<uint32_t>(bits >> 32U);
+    size = static_cast<uint32_t>(bits);
+  }
+  writer.Fixed(base);
+  writer.Fixed(end);
   writer.Fixed(static_cast<uint32_t>(identifier.position) |
                (identifier.is_synced ? kSyncedBit : 0));
-  writer.Fixed(static_cast<uint32_t>(identifier.size));
+  writer.Fixed(size);
   writer.Fixed(identifier.epoch.value());
   writer.Fixed(identifier.checksum);
   writer.Fixed(ChecksumOf(std::string_view(*out).substr(out->size() - kFieldBytes), slot));
@@ -79,8 +104,10 @@ std::optional<Identifier> IdentifierCodec::Decode(std::string_view bytes, uint64
   if (bytes.size() < kSlotBytes) return std::nullopt;
   codec::Reader reader(bytes);
   Identifier identifier;
-  identifier.base = segment_base_ + int64_t{reader.Fixed<uint32_t>()};
-  identifier.end = segment_base_ + int64_t{reader.Fixed<uint32_t>()};
+  const auto base = reader.Fixed<uint32_t>();
+  const auto end = reader.Fixed<uint32_t>();
+  identifier.base = segment_base_ + int64_t{base & ~kMarkerBit};
+  identifier.end = segment_base_ + int64_t{end};
   const auto position = reader.Fixed<uint32_t>();
   identifier.position = position & ~kSyncedBit;
   identifier.is_synced = (position & kSyncedBit) != 0;
@@ -89,6 +116,13 @@ std::optional<Identifier> IdentifierCodec::Decode(std::string_view bytes, uint64
   identifier.checksum = reader.Fixed<uint32_t>();
   if (reader.Fixed<uint32_t>() != ChecksumOf(bytes.substr(0, kFieldBytes), slot)) {
     return std::nullopt;
+  }
+  if ((base & kMarkerBit) != 0) {
+    const uint64_t bits = (uint64_t{end} << 32U) | identifier.size;
+    identifier.outcome = {ProducerId(static_cast<int64_t>(bits & ~kCommitBit)),
+                          (bits & kCommitBit) != 0};
+    identifier.end = identifier.base + 1;
+    identifier.size = kMarkerBytes;
   }
   const bool is_possible = identifier.base < identifier.end &&
                            identifier.size >= records::kHeaderBytes &&

@@ -21,6 +21,13 @@ struct Boundary {
   Offset offset;
 };
 
+// What a marker says.
+struct TransactionOutcome {
+  ProducerId producer;
+  bool commits = false;
+  bool operator==(const TransactionOutcome&) const = default;
+};
+
 struct Identifier {
   // The batch has the offsets in [base, end).
   Offset base;
@@ -32,8 +39,12 @@ struct Identifier {
   uint32_t checksum = 0;
   // The segment was synced up to the end of this batch when the identifier was written.
   bool is_synced = false;
+  // It is set for a marker, whose loss would otherwise change the meaning of intact records.
+  std::optional<TransactionOutcome> outcome = std::nullopt;
 
-  static Identifier Of(const records::BatchHeader& header, uint64_t position);
+  // `batch` begins with `header`. It matters only for a marker.
+  static Identifier Of(const records::BatchHeader& header, uint64_t position,
+                       std::string_view batch);
 
   Boundary front() const { return {position, base}; }
   Boundary back() const { return {position + size, end}; }
@@ -51,7 +62,8 @@ uint32_t SaltOf(std::string_view folder, Offset segment_base = Offset(0));
 uint64_t StoredSizeOf(std::string_view batches);
 
 // A slot's checksum also covers the partition, the segment and the slot's number. Bytes that were
-// written to the wrong place are therefore no identifier.
+// written to the wrong place are therefore no identifier. A marker's end and size are always the
+// same, so its slot has the outcome in their place.
 class IdentifierCodec {
  public:
   static constexpr size_t kSlotBytes = 28;

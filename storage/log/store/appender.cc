@@ -143,7 +143,8 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
   Pieces pieces;
   uint64_t bytes = 0;
   for (Pending& pending : group) {
-    identifiers->Add(Identifier::Of(pending.header, segment->bytes() + bytes),
+    const Bytes marker = pending.header.is_control() ? Join(pending.pieces) : Bytes();
+    identifiers->Add(Identifier::Of(pending.header, segment->bytes() + bytes, marker.view()),
                      pending.is_essential);
     bytes += pending.header.size();
     for (Bytes& piece : pending.pieces) pieces.push_back(std::move(piece));

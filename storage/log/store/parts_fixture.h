@@ -48,7 +48,7 @@ class PartsFixture : public ::testing::Test {
     std::string slots;
     records::BatchRun run(Bytes::FromString(records));
     while (auto batch = *run.Next()) {
-      codec.Encode(Identifier::Of(batch->header, segment->bytes()),
+      codec.Encode(Identifier::Of(batch->header, segment->bytes(), batch->bytes.view()),
                    slots.size() / IdentifierCodec::kSlotBytes, &slots);
       segment->file.fold.Add(batch->header, options.index_interval_bytes, segment->indexes.get());
     }

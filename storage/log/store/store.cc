@@ -12,6 +12,7 @@
 #include "storage/log/store/aborted_search.h"
 #include "storage/log/store/journal_replay.h"
 #include "storage/log/store/placeholders.h"
+#include "storage/log/store/substitutes.h"
 
 namespace weir::log {
 
@@ -306,6 +307,10 @@ void Store::Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)
 
 void Store::Repair(BatchSource source, Callback<void(Result<void>)> done) {
   log_.Spawn(repair_.Run(std::move(source)), std::move(done));
+}
+
+void Store::Substitutes(Offset from, Offset to, Callback<void(Result<Bytes>)> done) {
+  log_.Spawn(log::Substitutes(&log_, &files_, from, to), std::move(done));
 }
 
 void Store::ConfirmEnd() {

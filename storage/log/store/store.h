@@ -93,6 +93,7 @@ class Store {
   std::string PrefixPath() const { return CleanedPath(Offset::Max()); }
   void Scrub(Offset from, size_t max_bytes, Callback<void(Result<Scrubbed>)> done);
   void Repair(BatchSource source, Callback<void(Result<void>)> done);
+  void Substitutes(Offset from, Offset to, Callback<void(Result<Bytes>)> done);
   void Close(Callback<void(Result<void>)> done);
 
   // The Log is gone: nobody listens, and nothing new begins.
