@@ -38,7 +38,11 @@ void PartitionMachineLog::Start(machine::LogEvents* events) {
 
 void PartitionMachineLog::Review() {
   if (!events_) return;
-  if (const log::Log* log = partition_->settled_log()) next_ = std::max(next_, log->start());
+  if (const log::Log* log = partition_->settled_log(); log != nullptr && next_ < log->start()) {
+    next_ = log->start();
+    // The deleted records that it was not told of may have outdated those that it was.
+    if (!leads_) events_->OnSnapshot({.index = next_.value()}, {});
+  }
   ReviewLeadership();
   if (!leads_) return ReadOn();
   TellOwn();

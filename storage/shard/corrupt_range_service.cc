@@ -3,6 +3,7 @@
 
 #include <glog/logging.h>
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <ranges>
@@ -11,6 +12,7 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "common/base/time.h"
 #include "common/edge/serve.h"
 #include "common/host/homebound.h"
 #include "common/host/network.h"
@@ -64,6 +66,19 @@ DescribeReplicasResponse DescribeShard(const DescribeReplicasRequest& request, c
   return response;
 }
 
+// It runs on the partition's shard.
+void DeleteThrough(partition::Partition* leader, partition::Healer::AcceptedLoss loss) {
+  // The controller waits for three seconds.
+  constexpr Duration kTimeout = std::chrono::seconds(2);
+  if (leader == nullptr || leader->leading() != loss.epoch || loss.ranges.empty()) {
+    return loss.done(Refuse(ErrorCode::kNotLeaderOrFollower, "it no longer leads the partition"));
+  }
+  leader->DeleteRecords(loss.ranges.all().back().to, kTimeout,
+                        [done = std::move(loss.done)](const Answer<Offset>& start) mutable {
+                          done(start ? Answer<void>() : std::unexpected(start.error()));
+                        });
+}
+
 struct CorruptRangeService {
   const Shard* here;
   std::vector<Shard*> shards;
@@ -90,8 +105,11 @@ struct CorruptRangeService {
     const Shard* keeper = shards[here->core().KeeperOf(*id)];
     CO_RETURN_IF_ERROR(co_await host::Await<Answer<void>>([&](auto done) {
       loss.done = host::Homebound(here->strand(), Callback<void(Answer<void>)>(std::move(done)));
-      keeper->strand().Post([keeper, id, accepted = std::move(loss)]() mutable {
-        keeper->replicas().healer().GiveUp(*id, std::move(accepted));
+      keeper->strand().Post([keeper, id, deletes = request.deletes_earlier_records(),
+                             accepted = std::move(loss)]() mutable {
+        auto& replicas = keeper->replicas();
+        if (deletes) return DeleteThrough(replicas.partitions().Find(*id), std::move(accepted));
+        replicas.healer().GiveUp(*id, std::move(accepted));
       });
     }));
     co_return GiveUpResponse();

@@ -324,6 +324,29 @@ TEST_F(AcceptLoss, LetsTheCoordinatorOfAnOnlyReplicaLoad) {
   EXPECT_EQ(committed(), Offset(2));
 }
 
+TEST_F(AcceptLoss, ForgetsATransactionThatALostRecordMayHaveOutdated) {
+  Configure("cluster", {{"transaction.state.log.replication.factor", "1"}});
+  Create(1);
+  ASSERT_TRUE(cluster_.CreateTopic("bills", 1, 1, {}));
+  const coordinated::Topic bills{"bills", FirstPartitionOf("bills").topic, 1};
+  coordinated::Transactor producer(agent_, "till", seconds(600));
+  Transact(producer, "before", true);
+  ASSERT_TRUE(Run(producer.Produce(Orders(), PartitionIndex(0), {{"key", "half"}})));
+  ASSERT_TRUE(Run(producer.Produce(bills, PartitionIndex(0), {{"key", "other half"}})));
+  const PartitionId orders = id_;
+  id_ = metadata::HomeOf(cluster_.metadata(), metadata::kTransactionsTopic, "till").value();
+  // The last record adds the second partition.
+  Corrupt({LogOn(NameOf(Leader())).end().value() - 1});
+  EXPECT_THAT(AcceptAll(), HasSubstr("and all earlier records there"));
+  id_ = orders;
+  EXPECT_FALSE(Run(producer.Commit()));
+  cluster_.world().RunFor(seconds(60));
+  EXPECT_THAT(Findings(), HasSubstr("hanging_transaction"));
+  coordinated::Transactor successor(agent_, "till", seconds(600));
+  Transact(successor, "after", true);
+  EXPECT_THAT(ReadCommitted(), ElementsAre("before", "and it is stuck"));
+}
+
 class AcceptLossWithBucket : public AcceptLoss {
  protected:
   AcceptLossWithBucket() : AcceptLoss({.bucket = std::make_shared<sim::SimBucket>(1)}) {}

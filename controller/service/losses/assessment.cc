@@ -11,7 +11,6 @@
 #include "common/base/concat.h"
 #include "common/base/ids.h"
 #include "common/metadata/image.h"
-#include "common/metadata/internal_topics.h"
 #include "common/metadata/node.h"
 #include "common/metadata/remote_log.h"
 #include "common/metadata/topic.h"
@@ -39,18 +38,6 @@ void SubtractIntact(const Described& replica, Ranges& ranges) {
   Ranges intact = {RangeOf(replica.offsets())};
   for (const auto& span : replica.corrupt()) Subtract(RangeOf(span), intact);
   for (const CorruptRange& each : intact) Subtract(each, ranges);
-}
-
-// Other state rests on every record of these topics, and would be wrong without saying so.
-std::string WhyNoGaps(const metadata::Image& image, const TopicId& id) {
-  if (image.IsMirrored(id)) {
-    return "the mirror's source may have the corrupt records. Delete this copy of the topic, which "
-           "restarts it, or promote it first";
-  }
-  const metadata::Topic* topic = image.topics.Find(id);
-  if (topic == nullptr || topic->name != metadata::kTransactionsTopic) return "";
-  return "without the corrupt records, open transactions could be committed in part, so they are "
-         "not given up";
 }
 
 void AppendOffsets(Offset from, std::optional<Offset> to, std::string& text) {
@@ -81,8 +68,10 @@ Assessment Assess(const metadata::Image& image, const PartitionId& id,
     return {.problem = "no leader has said whether records are corrupt. Try again when it has one"};
   }
   if (leader->corrupt().empty()) return {};
-  if (std::string problem = WhyNoGaps(image, id.topic); !problem.empty()) {
-    return {.problem = std::move(problem)};
+  if (image.IsMirrored(id.topic)) {
+    return {.problem =
+                "the mirror's source may have the corrupt records. Delete this copy of the "
+                "topic, which restarts it, or promote it first"};
   }
   Ranges corrupt;
   for (const auto& span : leader->corrupt()) corrupt.push_back(RangeOf(span));

@@ -21,6 +21,7 @@
 #include "common/host/network.h"
 #include "common/host/task.h"
 #include "common/metadata/image.h"
+#include "common/metadata/internal_topics.h"
 #include "common/metadata/node.h"
 #include "common/metadata/topic.h"
 #include "controller/decide/commands.h"
@@ -46,6 +47,12 @@ constexpr int kAcceptedPartitionsMax = 1000;
 // A client waits five seconds for one attempt.
 constexpr Duration kDescribeTimeout = std::chrono::seconds(1);
 constexpr Duration kGiveUpTimeout = std::chrono::seconds(3);
+
+// A lost record may have outdated any earlier one, and a coordinator that acted on an outdated
+// transaction could commit a part of it. Each later record has the whole state of its id.
+bool DeletesEarlierRecords(const metadata::Image& image, const PartitionId& id) {
+  return image.topics.Find(id.topic)->name == metadata::kTransactionsTopic;
+}
 
 struct ClearSuspectedLosses {
   static constexpr bool kIsOfFeature = true;
@@ -238,6 +245,11 @@ void Acceptance::Add(const PartitionId& id, const Assessment& assessment, consen
   }
   std::string description = Concat("gives up the corrupt records of ", topic, '/', id.index,
                                    " at the offsets ", OffsetsText(assessment.lost));
+  if (DeletesEarlierRecords(image_, id)) {
+    description +=
+        ", and all earlier records there. Producers whose transactional ids have not changed since "
+        "must restart, and their open transactions hang until you abort them";
+  }
   for (const NodeId node : assessment.offline) {
     result.add_offline_nodes(node.value());
     description += Concat("; node ", node, " may have them, but its replica is offline");
@@ -251,6 +263,7 @@ host::Task<bool> Acceptance::GiveUp(PartitionId id, AcceptLossResponse::Result* 
   request.set_topic_id(id.topic.ToBytes());
   request.set_partition(id.index.value());
   request.set_leader_epoch(partition.leader_epoch.value());
+  request.set_deletes_earlier_records(DeletesEarlierRecords(image_, id));
   for (const AcceptLossResponse::Range& range : result->corrupt()) {
     node::v1::OffsetSpan& span = *request.add_ranges();
     span.set_start_offset(range.start_offset());
