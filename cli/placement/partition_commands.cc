@@ -281,7 +281,8 @@ void AddAcceptLoss(CLI::App* noun, Invocation& invocation) {
   AddYes(accept, invocation);
   AddDryRun(accept, invocation);
   accept->footer(
-      "It clears the findings damaged_replica and records_may_be_lost. Intact records stay.\n"
+      "It clears the findings damaged_replica and records_may_be_lost. Intact records stay,\n"
+      "except for the earlier ones in __transaction_state.\n"
       "Examples:\n"
       "  weir partition accept-loss orders/0\n"
       "  weir partition accept-loss --all --dry-run");
