@@ -20,6 +20,7 @@
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
 #include "storage/kafka/connection/probe.h"
+#include "storage/page_cache_mark.h"
 #include "storage/shard/feature_list.h"
 #include "storage/shard/health_reporter.h"
 #include "storage/shard/read_shard.h"
@@ -41,6 +42,8 @@ struct CleanStop {
   NodeEpoch epoch;
   std::vector<Incarnation> unused_incarnations = {};
   bool were_logs_closed = false;
+  // If they were not, the page cache still has what was written to them.
+  bool has_page_cache = true;
 };
 
 metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint& endpoint) {
@@ -86,6 +89,7 @@ host::Task<Result<CleanStop>> TakeWords(identity::FolderMarks& marks,
   auto stop = co_await ReadCleanStop(*folder.disk);
   if (!stop) co_return stop;
   const auto closed = co_await identity::ReadFile(*folder.disk, kLogsClosedFile);
+  if (!closed) stop->has_page_cache = co_await HasMarkedPageCache(folder.disk);
   if (!closed && closed.error().kind == Error::Kind::kNotFound) co_return stop;
   auto removed = co_await identity::RemoveFile(*folder.disk, kLogsClosedFile);
   if (!removed) co_return std::unexpected(removed.error());
@@ -276,7 +280,9 @@ host::Task<Result<void>> StorageNode::ReadWords() {
   auto taken = co_await host::All(std::move(words));
   if (std::ranges::any_of(taken,
                           [](const auto& each) { return each && !each->were_logs_closed; })) {
-    TellAll([](Shard& shard) { shard.replicas().partitions().NoteCrash(); });
+    const bool has_page_cache =
+        std::ranges::all_of(taken, [](const auto& each) { return !each || each->has_page_cache; });
+    TellAll([=](Shard& shard) { shard.replicas().partitions().NoteCrash(has_page_cache); });
   }
   for (size_t i = 0; i < asked.size(); ++i) {
     const CleanStop stop = taken[i].value_or(CleanStop());
@@ -560,9 +566,10 @@ void StorageNode::LetIn() {
   if (std::exchange(is_serving_, true)) return;
   TellAll([](Shard& shard) { shard.SetServing(true); });
   for (const identity::OpenFolder& folder : disks_.folders().open) {
+    if (!disks_.Works(folder)) continue;
     // If it stays, the next crash reports the loss again.
-    if (disks_.Works(folder))
-      folder.disk->Remove(journal::kLossMarkerFile, [](const Result<void>&) {});
+    folder.disk->Remove(journal::kLossMarkerFile, [](const Result<void>&) {});
+    host::Spawn(MarkPageCache(folder.disk));
   }
 }
 

@@ -125,8 +125,10 @@ class Replica : public LogFixture {
                        journal::OpenJournal(world.host(), "journal", journal_options,
                                             std::move(done));
                      }));
-    const InDirectory in{
-        .journal = journal.get(), .partition = id, .has_crashed = stop != Stop::kClean};
+    const InDirectory in{.journal = journal.get(),
+                         .partition = id,
+                         .has_crashed = stop != Stop::kClean,
+                         .has_page_cache = stop != Stop::kPowerFailure};
     ASSIGN_OR_RETURN(log, Wait<Result<std::unique_ptr<Log>>>([&](auto done) {
                        log::OpenLog(world.host(), kFolder, options, &events, in, std::move(done));
                      }));

@@ -127,8 +127,8 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
               .is_incomplete = in.has_crashed && in.journal->has_lost_records(),
               .is_first_start = in.journal->is_first_start()};
   }
-  auto recovered =
-      co_await Recover(host.disk, host.clock.WallNow(), folder, options, copies, in.recoveries);
+  auto recovered = co_await Recover(host.disk, host.clock.WallNow(), folder, options, copies,
+                                    in.recoveries, in.has_page_cache);
   if (!recovered) {
     co_return std::unexpected(recovered.error().While("opening the log in " + folder));
   }

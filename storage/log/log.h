@@ -328,6 +328,8 @@ struct InDirectory {
   std::shared_ptr<IndexBudget> index_budget = nullptr;
   // The last process that had the log open may not have closed it.
   bool has_crashed = false;
+  // The files have all that was written to them, synced or not: the machine has kept its power.
+  bool has_page_cache = false;
 };
 
 // Opens the log in `folder` of the host's disk, made with its first record; after a crash what lies

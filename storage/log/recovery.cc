@@ -25,8 +25,13 @@ std::unexpected<Error> Corrupt(std::string message) {
 class Recovery {
  public:
   Recovery(host::Disk& disk, WallTime now, LogOptions options, JournalCopies journal,
-           RecoveryTurns* turns)
-      : disk_(disk), now_(now), options_(options), journal_(std::move(journal)), turns_(turns) {}
+           RecoveryTurns* turns, bool has_page_cache)
+      : disk_(disk),
+        now_(now),
+        options_(options),
+        journal_(std::move(journal)),
+        turns_(turns),
+        has_page_cache_(has_page_cache) {}
 
   host::Task<Result<Recovered>> Run(std::string path);
 
@@ -69,6 +74,7 @@ class Recovery {
   const LogOptions options_;
   const JournalCopies journal_;
   RecoveryTurns* const turns_;
+  const bool has_page_cache_;
   std::shared_ptr<const void> turn_;
   Folder folder_;
   Recovered found_;
@@ -327,6 +333,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
                            .next_base = next,
                            .may_have_gaps = may_have_gaps(),
                            .is_foreign = is_foreign(),
+                           .has_page_cache = has_page_cache_,
                            .options = &options_,
                            .prepare = [this, segment] { return PrepareScan(segment); },
                            .take = [&](const ScannedBatch& batch) { Take(batch, *segment); }};
@@ -409,8 +416,8 @@ host::Task<Result<void>> Recovery::DropAll() {
 
 host::Task<Result<Recovered>> Recover(host::Disk& disk, WallTime now, std::string folder,
                                       LogOptions options, JournalCopies journal,
-                                      RecoveryTurns* turns) {
-  Recovery recovery(disk, now, options, std::move(journal), turns);
+                                      RecoveryTurns* turns, bool has_page_cache) {
+  Recovery recovery(disk, now, options, std::move(journal), turns, has_page_cache);
   auto recovered = co_await recovery.Run(folder);
   if (!recovered) co_return std::unexpected(recovered.error());
   co_return std::move(recovered);

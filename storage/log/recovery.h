@@ -48,9 +48,10 @@ struct Recovered {
 };
 
 // The batches of `journal` that lie beyond the end of the files are left to be put back.
-// Where records are to be read through, it waits for one of `turns`.
+// Where records are to be read through, it waits for one of `turns`. `has_page_cache` is as in
+// InDirectory.
 host::Task<Result<Recovered>> Recover(host::Disk& disk, WallTime now, std::string folder,
                                       LogOptions options, JournalCopies journal = {},
-                                      RecoveryTurns* turns = nullptr);
+                                      RecoveryTurns* turns = nullptr, bool has_page_cache = false);
 
 }  // namespace weir::log

@@ -206,9 +206,9 @@ void TailRecovery::CheckContinuity(ScannedBatch& batch) const {
 // Whether nothing can say if the batch was acknowledged, so that it may have been.
 bool TailRecovery::LacksEvidence(const ScannedBatch& batch) const {
   if (recovery_.options->flush) return journal_->is_incomplete || recovery_.is_foreign;
-  // A `cache` log acknowledges a batch once the file has all of it, and records nothing. Only other
-  // replicas could tell.
-  return !recovery_.options->has_other_replicas && !batch.is_cut_short();
+  // A `cache` log acknowledges a batch once the file has all of it, and records nothing. After a
+  // power failure it promises nothing either.
+  return recovery_.has_page_cache && !batch.is_cut_short();
 }
 
 BatchEvidence TailRecovery::EvidenceOf(const ScannedBatch& batch, const Bytes& copy) const {

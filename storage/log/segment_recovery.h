@@ -32,6 +32,8 @@ struct SegmentRecovery {
   bool may_have_gaps = false;
   // Kafka or an earlier version wrote the log.
   bool is_foreign = false;
+  // As in InDirectory.
+  bool has_page_cache = false;
   const LogOptions* options = nullptr;
   // It runs before any records are read.
   std::function<host::Task<Result<void>>()> prepare;

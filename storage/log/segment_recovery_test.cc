@@ -129,8 +129,7 @@ TEST(RecoveryTable, KeepsTheBatchesBehindACorruptOneIfTheJournalIsLost) {
 // Its process was killed, so the files have all that it acknowledged.
 class KilledCacheReplica : public Replica {
  public:
-  explicit KilledCacheReplica(bool has_other_replicas = false)
-      : Replica(EvenHistory(5), {.flush = false, .has_other_replicas = has_other_replicas}) {
+  KilledCacheReplica() : Replica(EvenHistory(5), {.flush = false}, Flush::kJournal) {
     Open();
     for (const std::string& batch : history) {
       EXPECT_TRUE(log->AppendAsFollower(Bytes::FromString(batch), HeaderOf(batch).leader_epoch));
@@ -140,39 +139,38 @@ class KilledCacheReplica : public Replica {
   }
 };
 
-TEST(OnlyCacheReplica, KeepsTheBatchesBehindACorruptOne) {
+TEST(CacheLog, KeepsTheBatchesBehindACorruptOne) {
   KilledCacheReplica t;
   t.Flip(2);
-  t.Open();
+  ASSERT_TRUE(t.OpenAfter(Stop::kKill));
   EXPECT_EQ(t.Reports(), "..x..");
   EXPECT_EQ(t.Reads(), "..x..");
 }
 
-TEST(OnlyCacheReplica, SuspectsALossIfItCannotFindTheNextBatch) {
+TEST(CacheLog, SuspectsALossIfItCannotFindTheNextBatch) {
   KilledCacheReplica t;
   t.ZeroHeader(2);
-  t.Open();
+  ASSERT_TRUE(t.OpenAfter(Stop::kKill));
   EXPECT_EQ(t.Reads(), "..---");
   EXPECT_TRUE(t.log->may_lack_end());
   EXPECT_NE(t.world.Find(PathOf("weir-set-aside-2")), nullptr);
 }
 
-TEST(OnlyCacheReplica, SuspectsNothingAfterAnInterruptedWrite) {
+TEST(CacheLog, SuspectsNothingAfterAnInterruptedWrite) {
   for (const size_t written : {10, 80}) {
     KilledCacheReplica t;
     t.Shorten(4, written);
-    t.Open();
+    ASSERT_TRUE(t.OpenAfter(Stop::kKill));
     EXPECT_EQ(t.Reads(), "....-");
     EXPECT_FALSE(t.log->may_lack_end());
   }
 }
 
-TEST(CacheReplica, LeavesWhatFollowsACorruptBatchToTheOtherReplicas) {
-  KilledCacheReplica t(/*has_other_replicas=*/true);
+TEST(CacheLog, EndsAtAHoleThatAPowerFailureMayHaveLeft) {
+  KilledCacheReplica t;
   t.Flip(2);
-  t.Open();
+  ASSERT_TRUE(t.OpenAfter(Stop::kPowerFailure));
   EXPECT_EQ(t.Reads(), "..---");
-  EXPECT_TRUE(t.log->is_end_unverified());
 }
 
 TEST(Recovery, StillReportsARangeAfterAnAppendAndAnotherCrash) {

@@ -35,6 +35,7 @@ struct Home {
   RemoteTier* tier = nullptr;
   // As in log::InDirectory, for the first opening of this replica's log.
   bool has_crashed = false;
+  bool has_page_cache = false;
 };
 
 }  // namespace weir::partition

@@ -46,7 +46,8 @@ void Partition::OpenLog() {
   options_ = WantedOptions();
   const Home& home = replica_.home;
   log::OpenLog(replica_.host, folder_, options_, this,
-               {home.journal, id(), home.recoveries, home.recent, home.index_budget, !is_sure()},
+               {home.journal, id(), home.recoveries, home.recent, home.index_budget, !is_sure(),
+                home.has_page_cache},
                lifetime_.Bind([this](Result<std::unique_ptr<log::Log>> opened) {
                  Opened(std::move(opened));
                }));

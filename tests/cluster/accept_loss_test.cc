@@ -205,6 +205,30 @@ TEST_F(AcceptLoss, KeepsTheIntactRecordsOfAnOnlyReplica) {
   EXPECT_EQ(AcceptAll(), "");
 }
 
+TEST_F(AcceptLoss, KeepsTheIntactRecordsOfAKilledCacheReplica) {
+  Create(1, {{"weir.durability", "cache"}});
+  SendEach({"a", "b", "c"});
+  const std::string node = NameOf(Leader());
+  cluster_.Kill(node);
+  FlipBit(node, 1);
+  cluster_.Restart(node);
+  cluster_.world().RunFor(seconds(20));
+  EXPECT_EQ(AcceptAll(), "gives up the corrupt records of orders/0 at the offsets 1");
+  EXPECT_THAT(Consume("orders"), ElementsAre("a", "c"));
+}
+
+TEST_F(AcceptLoss, IsNotNeededToReadACacheReplicaAfterAPowerFailure) {
+  Create(1, {{"weir.durability", "cache"}});
+  SendEach({"a", "b", "c"});
+  const std::string node = NameOf(Leader());
+  FlipBit(node, 1);
+  cluster_.world().process(node).PowerLoss();
+  cluster_.Restart(node);
+  cluster_.world().RunFor(seconds(20));
+  EXPECT_THAT(Findings(), Not(HasSubstr("damaged_replica")));
+  EXPECT_LE(LogOn(node).end(), Offset(1));
+}
+
 TEST_F(AcceptLoss, HealsThreeReplicasWithTheSameCorruptBatch) {
   Create(3);
   SendEach({"a", "b", "c"});
@@ -339,6 +363,7 @@ TEST_F(AcceptLoss, ForgetsATransactionThatALostRecordMayHaveOutdated) {
   Corrupt({LogOn(NameOf(Leader())).end().value() - 1});
   EXPECT_THAT(AcceptAll(), HasSubstr("and all earlier records there"));
   id_ = orders;
+  agent_.AlsoExpect(ErrorCode::kInvalidProducerIdMapping);
   EXPECT_FALSE(Run(producer.Commit()));
   cluster_.world().RunFor(seconds(60));
   EXPECT_THAT(Findings(), HasSubstr("hanging_transaction"));

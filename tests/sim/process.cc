@@ -180,11 +180,14 @@ struct Process::Incarnation {
   bool cleared = false;
 };
 
-Process::Process(std::string name, Timeline& timeline, SimNetwork& network,
-                 const HttpServers& http, size_t disks)
+Process::Process(std::string name, Timeline& timeline, SimNetwork& network, const HttpServers& http,
+                 size_t disks)
     : name_(std::move(name)), timeline_(timeline), network_(network), http_(http) {
   CHECK_GE(disks, 1u);
-  for (size_t i = 0; i < disks; ++i) disks_.push_back(std::make_unique<SimDisk>(timeline));
+  for (size_t i = 0; i < disks; ++i) {
+    const uint64_t file_system = std::hash<std::string>()(name_ + "/" + std::to_string(i));
+    disks_.push_back(std::make_unique<SimDisk>(timeline, file_system));
+  }
   Restart();
 }
 
@@ -199,8 +202,9 @@ bool Process::serving() const { return alive() && network_.serving(*lives_.back(
 host::Host Process::host() {
   Incarnation& now = *lives_.back();
   host::Tls* tls = network_.CredentialsOf(name_).certificate ? &now.sockets : nullptr;
-  return {now.clock, now.strand, *now.disks.front(), *now.network, now.random, now.work,
-          &now.sockets, tls, nullptr, &now.outbound};
+  return {now.clock,  now.strand,   *now.disks.front(), *now.network,
+          now.random, now.work,     &now.sockets,       tls,
+          nullptr,    &now.outbound};
 }
 
 host::Disk& Process::host_disk(size_t number) { return *lives_.back()->disks.at(number); }
@@ -216,8 +220,11 @@ host::Host Process::AddStrand() {
   SimSockets* sockets = now.more_sockets.back().get();
   now.more_outbounds.push_back(
       std::make_unique<SimOutbound>(timeline_, now.life.get(), *sockets, http_));
-  return {seen.clock, strand, seen.disk, seen.network, seen.random, seen.work, sockets,
-          seen.tls ? sockets : nullptr, nullptr, now.more_outbounds.back().get()};
+  return {seen.clock,  strand,
+          seen.disk,   seen.network,
+          seen.random, seen.work,
+          sockets,     seen.tls ? sockets : nullptr,
+          nullptr,     now.more_outbounds.back().get()};
 }
 
 host::Host Process::Restart() {

@@ -284,9 +284,9 @@ void SimDisk::CorruptByte(const std::string& path, uint64_t offset) {
 
 host::Space SimDisk::space() const {
   constexpr uint64_t kEndless = 1ull << 50;
-  if (!faults_.capacity) return {kEndless, kEndless};
+  if (!faults_.capacity) return {kEndless, kEndless, file_system_};
   uint64_t used = tree_.TotalSize();
-  return {*faults_.capacity, *faults_.capacity - std::min(used, *faults_.capacity)};
+  return {*faults_.capacity, *faults_.capacity - std::min(used, *faults_.capacity), file_system_};
 }
 
 std::unique_ptr<host::Disk> SimDisk::Attach(Life* life) {
@@ -414,7 +414,10 @@ void SimDisk::LifeEnded() {
   }
 }
 
-void SimDisk::PowerLost() { tree_.Crash(timeline_.chance()); }
+void SimDisk::PowerLost() {
+  tree_.Crash(timeline_.chance());
+  ++file_system_;
+}
 
 std::optional<Error> SimDisk::DrawFailure(DiskOperation operation, const std::string& path,
                                           bool changes) {

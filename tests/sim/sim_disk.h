@@ -45,7 +45,9 @@ struct DiskSpeed {
 
 class SimDisk {
  public:
-  explicit SimDisk(Timeline& timeline) : timeline_(timeline) {}
+  // `file_system` is as in host::Space, and changes with each loss of power.
+  SimDisk(Timeline& timeline, uint64_t file_system)
+      : timeline_(timeline), file_system_(file_system) {}
   SimDisk(const SimDisk&) = delete;
   SimDisk& operator=(const SimDisk&) = delete;
 
@@ -131,6 +133,7 @@ class SimDisk {
   Result<std::shared_ptr<Node>> OpenNow(const std::string& path, host::OpenMode mode);
 
   Timeline& timeline_;
+  uint64_t file_system_;
   FileTree tree_;
   DiskFaults faults_;
   DiskSpeed speed_;

@@ -336,6 +336,7 @@ partition::Partition& Partitions::Open(const PartitionId& id, Directory& home,
   partition::Home shared = home.home();
   shared.tier = tier_;
   shared.has_crashed = crashed_.erase(id) > 0;
+  shared.has_page_cache = has_page_cache_ || !shared.has_crashed;
   // Only committed records are compacted, and the checkpoint of high watermarks may be older.
   known_high_watermark =
       std::max(known_high_watermark, home.cleaner().CleanEnd(id).value_or(Offset(0)));

@@ -47,8 +47,12 @@ class Partitions {
     read_root_ = read_root;
   }
 
-  // Before the first Publish: the previous process may not have closed its logs.
-  void NoteCrash() { has_crashed_ = true; }
+  // Before the first Publish: the previous process may not have closed its logs. If only that
+  // process has crashed, the page cache still has what it wrote.
+  void NoteCrash(bool has_page_cache) {
+    has_crashed_ = true;
+    has_page_cache_ = has_page_cache;
+  }
 
   // Brings what is here in line with the image: a small change at once, a large one bit by bit. The
   // first one also removes folders of partitions that the cluster does not keep here any more.
@@ -188,6 +192,7 @@ class Partitions {
   // has yet to go through, in order.
   std::map<PartitionId, std::vector<metadata::Partition>> delayed_;
   bool has_crashed_ = false;
+  bool has_page_cache_ = false;
   bool published_ = false;
   bool awaits_all_followers_ = false;
   std::optional<Instant> cut_off_since_;

@@ -22,8 +22,8 @@ struct BatchEvidence {
   bool has_intact_copy = false;
   // The journal names it or a later batch, or its segment is recorded as synced beyond it.
   bool was_durable = false;
-  // Nothing could say so: the journal is corrupt or an earlier version's, or this is the only
-  // replica of a `cache` topic.
+  // Nothing could say so: the journal is corrupt or an earlier version's, or the process has
+  // written the batch without one, and the machine has kept its power.
   bool lacks_evidence = false;
   // An identifier, the next batch or the next segment says at which offset the log goes on.
   bool has_known_end = false;
