@@ -66,8 +66,9 @@ class Opening {
   const JournalOptions options_;
   Opened opened_;
   uint64_t size_ = 0;
-  // As it was found.
+  // As they were found.
   std::optional<FileHead> head_;
+  std::optional<FileHead> copied_;
   bool is_copy_corrupt_ = false;
   std::deque<Frame> frames_;
   size_t corrupt_frames_ = 0;
@@ -77,12 +78,16 @@ host::Task<Result<Opened>> Opening::Run() {
   auto file = co_await log::OpenFile(host_.disk, path_, host::OpenMode::kWrite);
   if (!file && file.error().kind != Error::Kind::kNotFound) co_return std::unexpected(file.error());
   const bool exists = file.has_value();
+  auto copy = co_await log::ReadWholeFile(host_.disk, copy_path());
+  if (!copy && copy.error().kind != Error::Kind::kNotFound) co_return std::unexpected(copy.error());
+  const bool has_copy = copy.has_value();
+  copied_ = copy ? FileHead::Decode(copy->view()) : std::nullopt;
+  is_copy_corrupt_ = has_copy && !copied_;
   if (exists) {
     opened_.file = std::move(*file);
     auto found = co_await FindFrames();
     if (!found) co_return std::unexpected(found.error().While("reading " + path_));
   }
-  const bool has_copy = (co_await log::ReadWholeFile(host_.disk, copy_path())).has_value();
   const bool is_first_start = head_ ? head_->format == FileHead::kLegacyFormat : !has_copy;
   const bool has_lost = frames_.empty() ? exists || has_copy : opened_.has_lost_records;
   const bool is_marked = co_await MarkLoss(has_lost);
@@ -160,15 +165,11 @@ host::Task<Result<std::vector<FileHead>>> Opening::ReadFileHeads() {
   if (head_ && head_->format > FileHead::kFormat) {
     co_return Fail(Error::Kind::kCorrupt, "a newer version of Weir wrote it; run that version");
   }
-  auto copy = co_await log::ReadWholeFile(host_.disk, copy_path());
-  if (!copy && copy.error().kind != Error::Kind::kNotFound) co_return std::unexpected(copy.error());
-  const auto copied = copy ? FileHead::Decode(copy->view()) : std::nullopt;
-  is_copy_corrupt_ = copy && !copied;
   std::vector<FileHead> heads;
   // A copy beside a legacy file may be from before that file was restored.
   const bool is_legacy = head_ && head_->format == FileHead::kLegacyFormat;
-  if (copied && !is_legacy && !PLANTED_BUG("journal: the head's copy is not read")) {
-    heads.push_back(*copied);
+  if (copied_ && !is_legacy && !PLANTED_BUG("journal: the head's copy is not read")) {
+    heads.push_back(*copied_);
   }
   if (head_) heads.push_back(*head_);
   if (heads.size() == 2 && heads[0].id == heads[1].id) {
