@@ -94,7 +94,7 @@ bool StorageFaults::MayCorrupt(const PartitionId& id, NodeId node) const {
   const metadata::ElectionConfig config = metadata::ElectionConfigOf(image_, id.topic);
   const auto corrupt = corrupt_.find(id);
   return metadata::EffectiveMinInsync(config, partition) >= 2 && !partition.is_moving() &&
-         config.durability == metadata::Durability::kFlush && !config.unclean_leader_election &&
+         !config.unclean_leader_election &&
          (corrupt == corrupt_.end() || corrupt->second.node == node);
 }
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Corrupts the data directories of storage nodes, such that every batch that was acknowledged with
-// acks=all keeps an intact copy: a partition is struck only if it acknowledges with two synced
+// acks=all keeps an intact copy: a partition is struck only if it acknowledges with two
 // copies or more, and on one node only, until it has healed there. A file outside the partitions'
 // directories counts for all partitions of its node. `identity` is never struck.
 //
-// The caller must not lose disks, move replicas or lower min.insync.replicas before all has healed.
+// The caller must not lose disks, move replicas or lower min.insync.replicas before all has healed,
+// nor take the power from a node with a `cache` topic.
 #pragma once
 
 #include <cstddef>
