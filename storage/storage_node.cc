@@ -20,7 +20,7 @@
 #include "storage/grpc/admin_forward.h"
 #include "storage/grpc/log_service.h"
 #include "storage/kafka/connection/probe.h"
-#include "storage/page_cache_mark.h"
+#include "storage/last_stop.h"
 #include "storage/shard/feature_list.h"
 #include "storage/shard/health_reporter.h"
 #include "storage/shard/read_shard.h"
@@ -32,18 +32,14 @@ namespace {
 // Holds the node epoch that a clean stop leaves behind. No log is opened before the node has
 // registered with another epoch, so a later crash is never taken for a clean stop.
 constexpr char kCleanStopFile[] = "clean-stop";
-// Only the controller can tell whether that epoch is the last. So a clean stop also leaves this
-// empty file, which the next start removes before it opens a log.
-constexpr char kLogsClosedFile[] = "logs-closed";
 constexpr size_t kUnusedIncarnationsMax = 64;
 
 // What those files say.
 struct CleanStop {
   NodeEpoch epoch;
   std::vector<Incarnation> unused_incarnations = {};
-  bool were_logs_closed = false;
-  // If they were not, the page cache still has what was written to them.
-  bool has_page_cache = true;
+  // Only the controller can tell whether that epoch is the last, so the logs go by this.
+  LastStop of_logs = LastStop::kClean;
 };
 
 metadata::v1::Listener ListenerOf(const std::string& name, const host::Endpoint& endpoint) {
@@ -88,12 +84,7 @@ host::Task<Result<CleanStop>> TakeWords(identity::FolderMarks& marks,
   if (!read) co_return std::unexpected(read.error());
   auto stop = co_await ReadCleanStop(*folder.disk);
   if (!stop) co_return stop;
-  const auto closed = co_await identity::ReadFile(*folder.disk, kLogsClosedFile);
-  if (!closed) stop->has_page_cache = co_await HasMarkedPageCache(folder.disk);
-  if (!closed && closed.error().kind == Error::Kind::kNotFound) co_return stop;
-  auto removed = co_await identity::RemoveFile(*folder.disk, kLogsClosedFile);
-  if (!removed) co_return std::unexpected(removed.error());
-  stop->were_logs_closed = closed.has_value();
+  CO_ASSIGN_OR_RETURN(stop->of_logs, co_await TakeLastStop(folder.disk));
   co_return stop;
 }
 
@@ -278,11 +269,12 @@ host::Task<Result<void>> StorageNode::ReadWords() {
     words.push_back(TakeWords(marks_, {folder.identity.directory, folder.disk}));
   }
   auto taken = co_await host::All(std::move(words));
-  if (std::ranges::any_of(taken,
-                          [](const auto& each) { return each && !each->were_logs_closed; })) {
-    const bool has_page_cache =
-        std::ranges::all_of(taken, [](const auto& each) { return !each || each->has_page_cache; });
-    TellAll([=](Shard& shard) { shard.replicas().partitions().NoteCrash(has_page_cache); });
+  LastStop worst = LastStop::kClean;
+  for (const auto& each : taken) worst = std::max(worst, each.value_or(CleanStop()).of_logs);
+  if (worst != LastStop::kClean) {
+    TellAll([worst](Shard& shard) {
+      shard.replicas().partitions().NoteCrash(/*has_page_cache=*/worst == LastStop::kKill);
+    });
   }
   for (size_t i = 0; i < asked.size(); ++i) {
     const CleanStop stop = taken[i].value_or(CleanStop());
@@ -569,7 +561,7 @@ void StorageNode::LetIn() {
     if (!disks_.Works(folder)) continue;
     // If it stays, the next crash reports the loss again.
     folder.disk->Remove(journal::kLossMarkerFile, [](const Result<void>&) {});
-    host::Spawn(MarkPageCache(folder.disk));
+    host::Spawn(MarkLogsOpen(folder.disk));
   }
 }
 
@@ -720,7 +712,7 @@ host::Task<void> StorageNode::WriteCleanStop(NodeEpoch epoch) {
   for (const identity::OpenFolder& folder : disks_.folders().open) {
     if (!disks_.Works(folder)) continue;
     writes.push_back(identity::ReplaceChecksummedFile(folder.disk, kCleanStopFile, text));
-    writes.push_back(identity::ReplaceFile(*folder.disk, kLogsClosedFile, ""));
+    writes.push_back(MarkLogsClosed(folder.disk));
   }
   for (const Result<void>& written : co_await host::All(std::move(writes))) {
     if (!written) LOG(ERROR) << "cannot write down the clean stop: " << written.error();

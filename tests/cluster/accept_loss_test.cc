@@ -34,7 +34,9 @@
 #include "tests/kafka/coordinated/agent.h"
 #include "tests/kafka/coordinated/member.h"
 #include "tests/kafka/coordinated/transactor.h"
+#include "tests/sim/file_tree.h"
 #include "tests/sim/sim_bucket.h"
+#include "tests/sim/sim_disk.h"
 
 namespace weir::cluster {
 namespace {
@@ -227,6 +229,25 @@ TEST_F(AcceptLoss, IsNotNeededToReadACacheReplicaAfterAPowerFailure) {
   cluster_.world().RunFor(seconds(20));
   EXPECT_THAT(Findings(), Not(HasSubstr("damaged_replica")));
   EXPECT_LE(LogOn(node).end(), Offset(1));
+}
+
+TEST_F(AcceptLoss, IsNotNeededIfALeaderLosesItsLogAndItsHighWatermarks) {
+  Create(3);
+  SendEach({"a", "b", "c"});
+  const std::string leader = NameOf(Leader());
+  std::vector<std::string> others = cluster_.node_names();
+  std::erase(others, leader);
+  for (const std::string& node : {others[0], others[1], leader}) ASSERT_TRUE(cluster_.Stop({node}));
+  sim::SimDisk& disk = cluster_.world().process(leader).disk();
+  sim::FileTree files = disk.Copy();
+  ASSERT_TRUE(files.Remove(Concat("partitions/", id_.topic.ToString(), '-', id_.index)));
+  disk.PutBack(files);
+  disk.CorruptByte("replication-offset-checkpoint", 20);
+  for (const std::string& node : {leader, others[0], others[1]}) {
+    cluster_.Restart(node);
+    cluster_.world().RunFor(seconds(15));
+  }
+  EXPECT_THAT(Consume("orders"), ElementsAre("a", "b", "c"));
 }
 
 TEST_F(AcceptLoss, HealsThreeReplicasWithTheSameCorruptBatch) {
