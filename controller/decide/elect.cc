@@ -183,8 +183,13 @@ bool MayReplaceLeader(const Candidates& all, const ReplicaLog& follower) {
     return all.IsElectable(follower.node) && !is_corrupt && !all.IsDegraded(follower.node);
   }
   // A successor with corrupt batches passes on those before them, and may then give way in turn.
-  // That happens once, or leadership would go back and forth.
-  if (is_corrupt && report.has_followed && !PLANTED_BUG("unsure: leadership bounces")) return false;
+  // That happens once, or leadership would go back and forth. It never gives way to a log that is
+  // known to be short.
+  const bool is_short = leader.may_lack_end || leader.end < report.saved_high_watermark;
+  if (is_corrupt && report.has_followed && !is_short &&
+      !PLANTED_BUG("unsure: leadership bounces")) {
+    return false;
+  }
   return all.IsElectable(follower.node) || Continues(follower, report);
 }
 
@@ -266,8 +271,22 @@ std::optional<metadata::SuspectedLoss> LossWith(const Candidates& all, NodeId ch
 
 // For a leader with a corrupt range.
 
-// Followers cannot fetch past the range. If an electable one ends there, it was never committed,
-// and if no replica on an active node has more, nobody can repair it.
+// Whether no committed record lies beyond the follower's end. The leader's high watermark cannot
+// tell, because after a restart it is only a lower bound. A follower that has crashed may have lost
+// its last write without a trace, so it counts only once no replica is left that may have more.
+bool BoundsCommitted(const Candidates& all, const ReplicaLog& follower) {
+  if (!all.IsElectable(follower.node) && !PLANTED_BUG("corrupt range: any follower takes over")) {
+    return false;
+  }
+  if (PLANTED_BUG("corrupt range: a short follower is believed")) return true;
+  const bool are_all_heard = std::ranges::all_of(all.partition.replicas, [&](const auto& replica) {
+    return replica.node == all.partition.leader || all.LogOf(replica.node) != nullptr;
+  });
+  return !follower.may_lack_end && (!follower.is_unsure || are_all_heard);
+}
+
+// Followers cannot fetch past the range. If it was never committed, and no replica on an active
+// node has more, nobody can repair it.
 NodeId FirstEndingAt(const Candidates& all, Offset corrupt_start) {
   const bool may_be_repaired = all.FirstOnAnyNode([&](NodeId node) {
     const ReplicaLog* log = all.LogOf(node);
@@ -280,7 +299,7 @@ NodeId FirstEndingAt(const Candidates& all, Offset corrupt_start) {
     const ReplicaLog* log = all.LogOf(node);
     return log != nullptr && !all.IsDegraded(node) &&
            (log->end == corrupt_start || PLANTED_BUG("corrupt range: the successor lags")) &&
-           (all.IsElectable(node) || PLANTED_BUG("corrupt range: any follower takes over"));
+           BoundsCommitted(all, *log);
   });
 }
 

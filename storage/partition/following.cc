@@ -26,7 +26,6 @@ Offset CorruptEndOf(const log::Log& log) {
 
 // By this the controller decides whether the follower can replace a leader that lacks records.
 void DescribeTail(const log::Log& log, LeaderEpoch last_epoch, node::v1::Follow* follow) {
-  follow->set_may_lack_end(log.may_lack_end());
   if (last_epoch <= LeaderEpoch(0)) return;
   if (const auto previous = log.epochs().EndOf(last_epoch - 1, log.end())) {
     follow->set_previous_epoch(previous->epoch.value());
@@ -123,6 +122,8 @@ void Following::SendFollow() {
   corrupt_end_told_ = CorruptEndOf(*replica_.log);
   follow->set_corrupt_end(corrupt_end_told_.value());
   follow->set_is_loss_in_doubt(!replica_.rules->is_sure());
+  follow->set_may_lack_end(replica_.log->may_lack_end() ||
+                           replica_.log->end() < replica_.rules->high_watermark_to_save());
   clean_end_told_ = replica_.clean_end;
   if (connected_) streams_->Send(*connected_, std::move(message));
   held_follow_.reset();

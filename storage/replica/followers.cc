@@ -34,7 +34,8 @@ void Followers::Wrote(const ReplicaState& state, Offset before) {
   write_times_.Wrote(before, state.now, state.config.lag_max);
 }
 
-void Followers::Follows(const ReplicaState& state, const FollowRequest& request) {
+void Followers::Follows(const ReplicaState& state, const FollowRequest& request,
+                        Offset committed_end) {
   Progress& progress = followers_.at(request.node);
   progress.is_following = true;
   progress.has_left = false;
@@ -42,6 +43,8 @@ void Followers::Follows(const ReplicaState& state, const FollowRequest& request)
   progress.start = request.start;
   progress.clean_end = request.clean_end;
   progress.corrupt_end = request.corrupt_end;
+  progress.unsure_end = request.is_unsure ? committed_end : Offset(0);
+  progress.may_lack_end = request.may_lack_end;
   progress.appended = request.offset;
   progress.flushed = std::min(request.flushed, request.offset);
   NoteCaughtUp(state, progress);
@@ -262,11 +265,14 @@ std::vector<metadata::ReplicaLog> Followers::Logs() const {
   std::vector<metadata::ReplicaLog> logs;
   for (const auto& [node, progress] : followers_) {
     if (progress.epoch == kNoNodeEpoch) continue;
+    const bool is_unsure = progress.appended < progress.unsure_end;
     logs.push_back({.node = node,
                     .node_epoch = progress.epoch,
                     .start = progress.start,
                     .end = progress.appended,
-                    .corrupt_end = progress.corrupt_end});
+                    .corrupt_end = progress.corrupt_end,
+                    .is_unsure = is_unsure,
+                    .may_lack_end = is_unsure && progress.may_lack_end});
   }
   return logs;
 }

@@ -36,7 +36,8 @@ class Followers {
   void Wrote(const ReplicaState& state, Offset before);
 
   // What the leader took of a follower that it knows.
-  void Follows(const ReplicaState& state, const FollowRequest& request);
+  // An unsure follower becomes sure at `committed_end`.
+  void Follows(const ReplicaState& state, const FollowRequest& request, Offset committed_end = {});
   // False, and nothing else, where the node does not follow.
   bool Acked(const ReplicaState& state, NodeId node, Offset appended, Offset flushed);
   bool StartsAt(NodeId node, Offset start);
@@ -92,6 +93,9 @@ class Followers {
     Offset start;
     Offset clean_end;
     Offset corrupt_end;
+    // As in FollowRequest, until it has appended up to `unsure_end`.
+    Offset unsure_end;
+    bool may_lack_end = false;
     // What it said it has. Nothing until it was heard in this leader epoch: that holds the high
     // watermark back.
     Offset appended;

@@ -154,7 +154,7 @@ FollowAnswer Leading::FollowerFollows(ReplicaState& state, const FollowRequest& 
   if (request.offset < state.positions.start) return Refused{ErrorCode::kOffsetOutOfRange};
   if (auto diverging = WhereDiverging(state, epochs, request)) return *diverging;
   restarts_.erase(request.node);
-  followers_.Follows(state, request);
+  followers_.Follows(state, request, CommittedEnd(state));
   Review(state);
   return Accepted{};
 }

@@ -506,6 +506,31 @@ TEST(CorruptRange, TheLeaderGivesWayToAnEligibleFollowerThatHasAllBeforeIt) {
   });
 }
 
+TEST(CorruptRange, AFollowerThatHasLostRecordsDoesNotShowItToBeUncommitted) {
+  RunAndFind({"corrupt range: a short follower is believed"}, [] {
+    CorruptLeader t;
+    FollowRequest request = LogOf(kEligible, -5);
+    request.is_unsure = request.may_lack_end = true;
+    EXPECT_EQ(t.Follow(request), FollowAnswer(Accepted{}));
+    t.FollowFrom(kOther, 14);
+    EXPECT_EQ(t.LeaderIn(60), kElected);
+  });
+}
+
+TEST(CorruptRange, AFollowerThatHasCrashedShowsItToBeUncommittedOnlyOnceAllAreHeard) {
+  RunAndFind({"corrupt range: a short follower is believed"}, [] {
+    CorruptLeader t;
+    t.SetActive(kOther, false);
+    FollowRequest request = LogOf(kEligible, -5);
+    request.is_unsure = true;
+    EXPECT_EQ(t.Follow(request), FollowAnswer(Accepted{}));
+    ASSERT_EQ(t.LeaderIn(60), kElected);
+    t.SetActive(kOther, true);
+    t.FollowFrom(kOther, 14);
+    EXPECT_EQ(t.LeaderIn(2), kEligible);
+  });
+}
+
 TEST(CorruptRange, TheLeaderStaysWhileAnActiveNodeMayHaveACopy) {
   RunAndFind({"corrupt range: an intact copy is not awaited"}, [] {
     CorruptLeader t;
