@@ -132,7 +132,7 @@ Answer<BatchHeader> ParseBatch(std::string_view bytes) {
   std::string_view covered =
       bytes.substr(kChecksumCoversFrom, header->size() - kChecksumCoversFrom);
   if (codec::Crc32c(covered) != header->checksum) {
-    return Corrupt("the batch's CRC-32C is not that of its bytes; it was damaged on its way");
+    return Corrupt("the batch's CRC-32C is not that of its bytes");
   }
   return header;
 }

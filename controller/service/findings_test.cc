@@ -119,7 +119,7 @@ TEST_F(HealthOf, SuspectedLossesAreNamedForTwentyPartitionsAndCountedForTheRest)
   EXPECT_THAT(Told(),
               testing::StartsWith(
                   "? records_may_be_lost topics/orders/partitions/0: orders/0 may have lost "
-                  "acknowledged records at the offsets 5 to 7, 30 and above, "));
+                  "acknowledged records at the offsets 5 to 7 and perhaps above, 30 and above, "));
   const metadata::Partition partition = *facts_.image.partitions.Find(kFirst);
   for (int i = 1; i < 23; ++i) facts_.image.partitions.Set({kOrders, PartitionIndex(i)}, partition);
   EXPECT_THAT(Told(), testing::HasSubstr("accept-loss orders/19\n? records_may_be_lost : 3 more "));

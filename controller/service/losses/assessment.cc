@@ -100,7 +100,11 @@ Assessment Assess(const metadata::Image& image, const PartitionId& id,
 
 std::string OffsetsText(const std::vector<metadata::SuspectedLoss>& losses) {
   std::string text;
-  for (const auto& [from, to] : losses) AppendOffsets(from, to, text);
+  for (const auto& [from, to] : losses) {
+    AppendOffsets(from, to, text);
+    // The end is a saved high watermark, which may be seconds old.
+    if (to) text += " and perhaps above";
+  }
   return text;
 }
 

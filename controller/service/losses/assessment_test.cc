@@ -109,7 +109,8 @@ TEST(SuspectedLosses, StayBoundedAndSurviveTheirRecord) {
   for (int64_t at = 0; at < 100; at += 10) partition.AddSuspectedLoss(Offset(at), Offset(at + 1));
   EXPECT_EQ(OffsetsText(partition.suspected_losses), "0, 10, 20, 30, 40, 50, 60, 70 to 90");
   partition.AddSuspectedLoss(Offset(65), std::nullopt);
-  EXPECT_THAT(OffsetsText(partition.suspected_losses), testing::EndsWith("60, 65 and above"));
+  EXPECT_THAT(OffsetsText(partition.suspected_losses),
+              testing::EndsWith("60 and perhaps above, 65 and above"));
   EXPECT_EQ(metadata::FromRecord(metadata::ToRecord({}, partition).partition()), partition);
 }
 
