@@ -21,7 +21,13 @@ Admin::Admin(host::Host host, MetadataDriver* machine, const ActiveController* a
       health_(health),
       calls_(
           host, machine, active, [this](auto done) { quorum_()->AwaitReadable(std::move(done)); },
-          security),
+          security,
+          [health] {
+            std::set<PartitionId> corrupt;
+            if (health == nullptr) return corrupt;
+            for (const auto& [id, node] : health->CorruptReplicas()) corrupt.insert(id);
+            return corrupt;
+          }),
       pages_(host) {}
 
 host::Methods Admin::Methods(Features features) {

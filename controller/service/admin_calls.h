@@ -7,6 +7,7 @@
 #include <concepts>
 #include <functional>
 #include <memory>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -29,16 +30,20 @@ class AdminCalls {
   // As Quorum::AwaitReadable; asked for only where this controller is active.
   using AwaitReadable = std::function<void(Callback<void(bool)>)>;
   using Commanded = Callback<void(Answer<decide::Command>)>;
+  using CorruptPartitions = std::function<std::set<PartitionId>()>;
   using Said = std::vector<decide::ControllerFeatures>;
 
   // `machine`, `active` and `security` outlive this.
-  AdminCalls(host::Host host, MetadataDriver* machine, const ActiveController* active,
-             AwaitReadable await_readable, access::SecurityServices* security = nullptr)
+  AdminCalls(
+      host::Host host, MetadataDriver* machine, const ActiveController* active,
+      AwaitReadable await_readable, access::SecurityServices* security = nullptr,
+      CorruptPartitions corrupt_partitions = [] { return std::set<PartitionId>(); })
       : host_(host),
         machine_(machine),
         active_(active),
         await_readable_(std::move(await_readable)),
-        security_(security) {}
+        security_(security),
+        corrupt_partitions_(std::move(corrupt_partitions)) {}
 
   // `run(request, respond)`, at once.
   template <class Request, class Response, class Run>
@@ -139,6 +144,8 @@ class AdminCalls {
   const metadata::Image& image() const { return machine_->committed(); }
   const metadata::Image& tip() const { return machine_->tip(); }
   access::SecurityServices& security() const { return *security_; }
+  // Those of which a node has reported a corrupt replica.
+  std::set<PartitionId> corrupt_partitions() const { return corrupt_partitions_(); }
 
  private:
   // The last word on a command before the machine decides it. It may be null.
@@ -169,31 +176,32 @@ class AdminCalls {
   host::UnaryMethod ChangeWith(std::function<void(const Request&, Commanded)> command,
                                std::function<Response(const decide::Outcome&)> response,
                                std::function<Check(const Request&)> check_of = {}) const {
-    return AtOnce<Request, Response>([=, this](const Request& request,
-                                               edge::Respond<Response> respond) {
-      auto tell = [this, response,
-                   respond = std::move(respond)](MetadataDriver::Told told) mutable {
-        if (!told.answer) return respond(WhyNot(told.answer.error()), {});
-        Response out = response(*told.answer);
-        out.set_metadata_index(told.index);
-        if constexpr (requires { out.operation(); }) {
-          out.set_operation(OperationName(decide::OperationOf(*told.answer)));
-        }
-        respond(host::CallStatus::Ok(), std::move(out));
-      };
-      bool only_judges = false;
-      if constexpr (requires { request.validate_only(); }) only_judges = request.validate_only();
-      const bool has_id = !request.request_id().empty() && !only_judges;
-      const uint32_t fingerprint = FingerprintOf(request);
-      command(request, [this, has_id, only_judges, fingerprint,
-                        check = check_of ? check_of(request) : Check(),
-                        tell = std::move(tell)](auto commanded) mutable {
-        if (!commanded) return tell({std::unexpected(commanded.error()), 0});
-        if (only_judges) decide::SetValidateOnly(*commanded);
-        SetFingerprint(*commanded, fingerprint);
-        Decide(*std::move(commanded), has_id, check, std::move(tell));
-      });
-    });
+    return AtOnce<Request, Response>(
+        [=, this](const Request& request, edge::Respond<Response> respond) {
+          auto tell = [this, response,
+                       respond = std::move(respond)](MetadataDriver::Told told) mutable {
+            if (!told.answer) return respond(WhyNot(told.answer.error()), {});
+            Response out = response(*told.answer);
+            out.set_metadata_index(told.index);
+            if constexpr (requires { out.operation(); }) {
+              out.set_operation(OperationName(decide::OperationOf(*told.answer)));
+            }
+            respond(host::CallStatus::Ok(), std::move(out));
+          };
+          bool only_judges = false;
+          if constexpr (requires { request.validate_only(); })
+            only_judges = request.validate_only();
+          const bool has_id = !request.request_id().empty() && !only_judges;
+          const uint32_t fingerprint = FingerprintOf(request);
+          command(request, [this, has_id, only_judges, fingerprint,
+                            check = check_of ? check_of(request) : Check(),
+                            tell = std::move(tell)](auto commanded) mutable {
+            if (!commanded) return tell({std::unexpected(commanded.error()), 0});
+            if (only_judges) decide::SetValidateOnly(*commanded);
+            SetFingerprint(*commanded, fingerprint);
+            Decide(*std::move(commanded), has_id, check, std::move(tell));
+          });
+        });
   }
 
   void Decide(decide::Command command, bool has_id, Check check, MetadataDriver::Done done) const;
@@ -204,6 +212,7 @@ class AdminCalls {
   const ActiveController* const active_;
   const AwaitReadable await_readable_;
   access::SecurityServices* const security_;
+  const CorruptPartitions corrupt_partitions_;
   Lifetime lifetime_;
 };
 

@@ -2,6 +2,7 @@
 #include "controller/service/placement_effects.h"
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -41,11 +42,13 @@ void PlanElectLeaders(const AdminCalls& calls, const host::Caller& /*caller*/,
 void PlanReassign(const AdminCalls& calls, const host::Caller& /*caller*/,
                   const decide::Command& command, consent::Plan& plan) {
   std::map<std::string, consent::ReplicaLoss> by_topic;
+  const std::set<PartitionId> corrupt = calls.corrupt_partitions();
   for (const auto& [name, replicas] : std::get<decide::Reassign>(command).moves) {
     const metadata::Topic* topic = calls.tip().TopicNamed(name.topic);
     if (topic == nullptr) continue;
     if (const auto* partition = calls.tip().partitions.Find({topic->id, name.index})) {
-      by_topic[name.topic].Count(*partition, replicas.size());
+      by_topic[name.topic].Count(*partition, replicas.size(),
+                                 corrupt.contains({topic->id, name.index}));
     }
   }
   for (const auto& [name, loss] : by_topic) loss.AddTo(plan, *calls.tip().TopicNamed(name));

@@ -278,6 +278,21 @@ TEST_F(AcceptLoss, NamesAnOfflineReplicaAndSparesWhatItReturnsWith) {
   EXPECT_THAT(Consume("orders"), ElementsAre("a", "b", "c"));
 }
 
+TEST_F(AcceptLoss, AReassignmentSaysThatItMayDeleteTheLastIntactCopy) {
+  Create(3);
+  SendEach({"a", "b", "c"});
+  Corrupt({1}, NameOf(RecordOf("orders").replicas.back().node));
+  admin::v1::ReassignPartitionsRequest request;
+  request.set_validate_only(true);
+  auto& move = *request.add_moves();
+  move.set_name("topics/orders/partitions/0");
+  move.add_replicas(Leader().value());
+  const auto preview = Call<admin::v1::ReassignPartitionsResponse>(
+      cluster_.admin(), "Partitions/ReassignPartitions", request);
+  ASSERT_EQ(preview.effect().losses_size(), 1);
+  EXPECT_THAT(preview.effect().losses(0).description(), HasSubstr("the last intact copy"));
+}
+
 TEST_F(AcceptLoss, IsRefusedIfMoreIsCorruptThanThePreviewShowed) {
   Create(1);
   SendEach({"a", "b", "c", "d"});

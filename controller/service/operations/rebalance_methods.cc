@@ -78,12 +78,14 @@ std::string DescriptionOf(const ChangeReplicationRequest& request) {
          std::to_string(request.topics(0).replication_factor());
 }
 
-Answer<admin::v1::Effect> EffectOf(const metadata::Image& /*image*/,
+Answer<admin::v1::Effect> EffectOf(const AdminCalls& /*calls*/,
                                    const RebalanceRequest& /*request*/) {
   return {};
 }
 
-Answer<admin::v1::Effect> EffectOf(const metadata::Image& image, ChangeReplicationRequest request) {
+Answer<admin::v1::Effect> EffectOf(const AdminCalls& calls, ChangeReplicationRequest request) {
+  const metadata::Image& image = calls.image();
+  const auto corrupt = calls.corrupt_partitions();
   const auto goal = GoalIn(image, request);
   RETURN_IF_ERROR(goal);
   // A caller derives this limit from the preview.
@@ -92,8 +94,8 @@ Answer<admin::v1::Effect> EffectOf(const metadata::Image& image, ChangeReplicati
   RETURN_IF_ERROR(plan);
   for (const auto& [topic, wanted] : goal->replication_factors) {
     consent::ReplicaLoss loss;
-    image.ForEachPartition(topic, [&](const PartitionId&, const metadata::Partition& partition) {
-      loss.Count(partition, wanted);
+    image.ForEachPartition(topic, [&](const PartitionId& id, const metadata::Partition& partition) {
+      loss.Count(partition, wanted, corrupt.contains(id));
     });
     loss.AddTo(*plan, *image.topics.Find(topic));
   }
@@ -144,7 +146,7 @@ class Rebalances {
                            " bytes, and " + std::to_string(request.max_copy_bytes()) +
                            " were approved: look at it again");
     }
-    const auto effect = EffectOf(calls_->image(), request);
+    const auto effect = EffectOf(*calls_, request);
     CO_RETURN_IF_ERROR(effect);
     auto response = co_await Start(*std::move(start), std::move(proposal->moves));
     CO_RETURN_IF_ERROR(response);
