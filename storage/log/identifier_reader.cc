@@ -125,7 +125,8 @@ bool IdentifierReader::AdvanceTo(Boundary boundary) {
 }
 
 host::Task<Result<void>> IdentifierReader::Read() {
-  const uint64_t count = std::clamp(4 * SlotsIn(window_), kWindowSlotsMin, kWindowSlotsMax);
+  const uint64_t count =
+      std::clamp(std::max(4 * SlotsIn(window_), expected_slots_), kWindowSlotsMin, kWindowSlotsMax);
   CO_ASSIGN_OR_RETURN(window_, co_await ReadSlots(slot_, count));
   if (SlotsIn(window_) == 0 && slot_ < buffer_slot_ && !buffer_.empty()) {
     slot_ = buffer_slot_;

@@ -40,6 +40,8 @@ class IdentifierReader {
   void AddBuffer(uint64_t slot, Bytes slots);
 
   void MoveTo(uint64_t slot);
+  // About so many slots will be needed, so the next read gets them at once.
+  void Expect(uint64_t slots) { expected_slots_ = slots; }
   // Moves to the first identifier that ends above `offset`, or to some slot shortly before it.
   // The segment has about the offsets in [base, end).
   host::Task<Result<void>> Seek(Offset offset, Offset base, Offset end);
@@ -70,6 +72,7 @@ class IdentifierReader {
   uint64_t window_slot_ = 0;
   uint64_t slot_ = 0;
   uint64_t passed_slots_ = 0;
+  uint64_t expected_slots_ = 0;
   bool is_at_end_ = false;
   std::optional<SlottedIdentifier> next_;
 };

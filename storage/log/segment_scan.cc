@@ -119,17 +119,15 @@ std::optional<ScannedBatch> SegmentScan::Parse(uint64_t position, uint64_t limit
 std::optional<ScannedBatch> SegmentScan::Next() {
   if (!identifiers_.AdvanceTo(at_)) return std::nullopt;
   const std::optional<SlottedIdentifier>& stored = identifiers_.next();
-  std::optional<ScannedBatch> batch;
-  if (stored && stored->identifier.position == at_.position &&
-      stored->identifier.base >= at_.offset && stored->identifier.end <= end_.offset) {
-    batch = NextIdentified(stored->identifier);
-    if (batch) batch->slot = stored->slot;
-  } else if (const auto other = options_.identify ? options_.identify(at_) : std::nullopt) {
-    batch = NextIdentified(*other);
-  } else {
-    batch = NextUnidentified();
-  }
-  if (!batch) return std::nullopt;
+  const bool is_stored = stored && stored->identifier.position == at_.position &&
+                         stored->identifier.base >= at_.offset &&
+                         stored->identifier.end <= end_.offset;
+  const auto other = !is_stored && options_.identify ? options_.identify(at_) : std::nullopt;
+  std::optional<ScannedBatch> batch = is_stored || other
+                                          ? NextIdentified(is_stored ? stored->identifier : *other)
+                                          : NextUnidentified();
+  if (!batch) return batch;
+  if (is_stored) batch->slot = stored->slot;
   at_ = batch->identifier.back();
   previous_epoch_ = std::max(batch->identifier.epoch, previous_epoch_.value_or(kNoLeaderEpoch));
   return batch;
@@ -139,7 +137,7 @@ std::optional<ScannedBatch> SegmentScan::NextIdentified(const Identifier& identi
   auto batch = Parse(identifier.position, UINT64_MAX, [&](const records::BatchHeader& header) {
     return std::string(identifier.Describes(header) ? "" : "it is not the batch that was written");
   });
-  if (!batch) return std::nullopt;
+  if (!batch) return batch;
   if (!batch->is_intact()) batch->identifier = identifier;
   batch->is_identified = true;
   return batch;

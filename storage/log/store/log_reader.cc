@@ -94,6 +94,7 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
   CO_ASSIGN_OR_RETURN(SegmentScan scan, co_await files_.Scan(segment, std::move(options)));
   if (const auto known = TakeCursor(*segment, from)) {
     scan.MoveTo({known->position, from}, known->slot);
+    scan.identifiers().Expect(known->batches + (known->batches / 4));
   } else {
     CO_RETURN_IF_ERROR(co_await scan.Seek(from));
   }
@@ -115,6 +116,7 @@ host::Task<Result<Bytes>> LogReader::ReadSegment(SegmentPointer segment, Offset 
     if (!fits(batch->header)) co_return scan.BytesAt(found.position, records::kHeaderBytes);
     if (taken == 0) position = found.position;
     taken += found.size;
+    ++cursor.batches;
     cursor.next = found.end;
     cursor.slot = batch->slot ? *batch->slot + 1 : scan.identifiers().passed_slots();
   }

@@ -33,6 +33,8 @@ class LogReader {
     uint64_t position = 0;
     uint64_t slot = 0;
     Segments::Seen seen;
+    // So many batches were served.
+    uint64_t batches = 0;
   };
 
   std::optional<Cursor> TakeCursor(const Segment& segment, Offset from);
