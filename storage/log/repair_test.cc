@@ -86,6 +86,26 @@ TEST(Repair, AsksOnlyForWhatIsCorrupt) {
   }));
 }
 
+TEST(Repair, SkipsNothingIfTheIdentifiersAreFromBeforeACompaction) {
+  Replica t(EvenHistory(8), SmallSegments());
+  t.Fill();
+  const std::string path = PathOf(IdentifiersName(Offset(0)));
+  const std::string outdated = t.files().at(path);
+  t.history.erase(t.history.begin(), t.history.begin() + 2);
+  t.Put(t.log->CleanedPath(Offset(0)), t.history[0] + t.history[1]);
+  ASSERT_TRUE(t.Replace({Offset(0)}));
+  t.StopBy(Stop::kClean);
+  t.Put(path, outdated);
+  t.Open();
+  EXPECT_FALSE(t.Read(3, 8));
+  EXPECT_EQ(t.Reads(), "xx....");
+  Replica peer(EvenHistory(8));
+  peer.Fill();
+  ASSERT_TRUE(t.RepairFrom(peer));
+  t.history = peer.history;
+  EXPECT_EQ(t.Reads(), t.intact());
+}
+
 Result<Bytes> NoOtherReplica(Offset /*from*/, Offset /*to*/) {
   return Fail(Error::Kind::kUnavailable, "there is no other replica");
 }

@@ -57,7 +57,8 @@ host::Task<Result<void>> SegmentScan::Seek(Offset offset) {
   while (!identifiers_.AdvanceTo({.position = 0, .offset = offset})) {
     CO_RETURN_IF_ERROR(co_await identifiers_.Read());
   }
-  if (const auto& next = identifiers_.next(); next && next->identifier.base <= offset) {
+  const auto& next = identifiers_.next();
+  if (next && next->identifier.base <= offset && next->identifier.position < end_.position) {
     at_ = next->identifier.front();
     co_return Result<void>();
   }
@@ -128,6 +129,13 @@ std::optional<ScannedBatch> SegmentScan::Next() {
                                           : NextUnidentified();
   if (!batch) return batch;
   if (is_stored) batch->slot = stored->slot;
+  // The identifiers may be from before a compaction, and then end too early in the shorter file.
+  Identifier& found = batch->identifier;
+  if (!batch->is_intact() && options_.may_have_gaps && found.back().position >= end_.position &&
+      found.end < end_.offset && end_.offset != Offset::Max()) {
+    found.end = end_.offset;
+    found.outcome.reset();
+  }
   at_ = batch->identifier.back();
   previous_epoch_ = std::max(batch->identifier.epoch, previous_epoch_.value_or(kNoLeaderEpoch));
   return batch;
