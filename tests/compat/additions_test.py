@@ -78,6 +78,12 @@ ADDITIONS = {
         # Field 16 of a PartitionRecord: a loss from offset 3 on.
         Evidence("suspected-loss", METADATA, rb"\x82\x01\x02\x08\x03"),
     ],
+    25: [
+        # A slot has 28 bytes, and its first bit is set for a marker.
+        Evidence("stopped", PARTITION + "*.batchindex", rb"\A(.{28})*\x80"),
+        Evidence("killed", "node-*/page-cache", rb"^\d+$"),
+        Evidence("stopped", "node-*/logs-closed", rb"^\d+$"),
+    ],
 }
 
 

@@ -37,7 +37,7 @@ std::string Upgraded(const Step& recorded, const std::string& level) {
 const std::vector<std::string>& Versions() {
   static const std::vector<std::string> versions = {
       "v1",  "v2",  "v3",  "v4",  "v5",  "v6",  "v7",  "v8",  "v9",  "v10", "v11", "v12",
-      "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22", "v23", "v24"};
+      "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22", "v23", "v24", "v25"};
   return versions;
 }
 
