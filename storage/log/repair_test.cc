@@ -121,6 +121,23 @@ TEST(Repair, TakesWhatTheJournalHasAlsoBehindWhatItLacks) {
   EXPECT_EQ(t.Reads(), ".x...");
 }
 
+TEST(Repair, AReopenedLogTakesFromTheJournalWhatItWouldCut) {
+  for (const size_t batch : {1, 3}) {
+    for (const size_t byte : {kOffsetByte, kLengthByte - 1, kRecordByte}) {
+      SCOPED_TRACE(testing::Message() << "batch " << batch << ", byte " << byte);
+      Replica t(EvenHistory(4), {}, Flush::kJournal);
+      t.Fill();
+      t.Flip(batch, byte, 7);
+      t.log.reset();
+      const InDirectory in{.journal = t.journal.get(), .partition = t.id, .has_page_cache = true};
+      t.log = t.Wait<Result<std::unique_ptr<Log>>>([&](auto done) {
+                 OpenLog(t.world.host(), kFolder, t.options, &t.events, in, std::move(done));
+               }).value();
+      EXPECT_EQ(t.Reads(), "....");
+    }
+  }
+}
+
 TEST(Repair, KeepsTheJournalsCopiesWhileABusySegmentCloses) {
   for (uint64_t steps = 0; steps < 100; ++steps) {
     SCOPED_TRACE(steps);

@@ -64,6 +64,7 @@ class TailRecovery {
   bool is_last() const { return recovery_.next_base == Offset::Max(); }
   bool LacksEvidence(const ScannedBatch& batch) const;
   std::optional<Identifier> IdentifyByJournal(Boundary boundary) const;
+  host::Task<bool> SearchJournal();
   host::Task<Result<void>> TakeBatches(SegmentScan* scan);
   void CheckContinuity(ScannedBatch& batch) const;
   BatchEvidence EvidenceOf(const ScannedBatch& batch, const Bytes& copy) const;
@@ -73,6 +74,7 @@ class TailRecovery {
 
   host::Disk* disk_;
   const JournalCopies* journal_;
+  std::optional<JournalCopies> searched_;
   SegmentRecovery recovery_;
   SegmentPointer segment_;
   std::string path_;
@@ -129,6 +131,30 @@ std::optional<Identifier> TailRecovery::IdentifyByJournal(Boundary boundary) con
                     .epoch = extent->epoch};
 }
 
+// A log that is reopened in a running process has no tail, so the journal is searched before
+// anything is cut. What the file has no room for was never written, as on a full disk.
+host::Task<bool> TailRecovery::SearchJournal() {
+  if (searched_ || journal_->journal == nullptr || !recovery_.options->flush ||
+      !recovery_.has_page_cache) {
+    co_return false;
+  }
+  searched_ = {.journal = journal_->journal,
+               .partition = journal_->partition,
+               .is_incomplete = journal_->is_incomplete};
+  const auto found = co_await host::Await<Result<journal::Tail>>(
+      [&](auto done) { journal_->journal->Search(journal_->partition, std::move(done)); });
+  uint64_t position = segment_->bytes();
+  for (const journal::Extent& extent : found.value_or(journal::Tail())) {
+    if (extent.end <= recovery_.log_end) continue;
+    position += extent.length;
+    if (position > file_bytes_) break;
+    searched_->tail.push_back(extent);
+  }
+  if (searched_->tail.empty()) co_return false;
+  journal_ = &*searched_;
+  co_return true;
+}
+
 host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
   while (!scan->is_done()) {
     std::optional<ScannedBatch> batch = scan->Next();
@@ -158,6 +184,10 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
       // A bad sector may hold acknowledged records, and a write to part of it fails the directory.
       CO_RETURN_IF_ERROR(scan->records().status());
       CO_RETURN_IF_ERROR(scan->identifiers().file().status());
+    }
+    if (decision == RecoveryDecision::kEndLog && co_await SearchJournal()) {
+      scan->MoveTo({segment_->bytes(), recovery_.log_end}, scan->identifiers().passed_slots());
+      continue;
     }
     if (decision == RecoveryDecision::kEndLog) {
       LOG(WARNING) << path_ << " is cut at position " << segment_->bytes() << " of " << file_bytes_
