@@ -19,7 +19,7 @@ struct ReplicaLog {
   Offset start = {};
   Offset end = {};
   LeaderEpoch last_epoch = kNoLeaderEpoch;
-  // The epoch before `last_epoch`, and where that ends.
+  // The latest epoch before `last_epoch` that is not after the leader's last, and where it ends.
   LeaderEpoch previous_epoch = kNoLeaderEpoch;
   Offset previous_epoch_end = {};
   // Where its last corrupt range ends, or 0.

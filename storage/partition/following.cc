@@ -27,9 +27,16 @@ Offset CorruptEndOf(const log::Log& log) {
 // By this the controller decides whether the follower can replace a leader that lacks records.
 void DescribeTail(const log::Log& log, LeaderEpoch last_epoch, node::v1::Follow* follow) {
   if (last_epoch <= LeaderEpoch(0)) return;
-  if (const auto previous = log.epochs().EndOf(last_epoch - 1, log.end())) {
-    follow->set_previous_epoch(previous->epoch.value());
-    follow->set_previous_epoch_end(previous->end.value());
+  const auto previous = log.epochs().EndOf(last_epoch - 1, log.end());
+  if (!previous) return;
+  follow->set_previous_epoch(previous->epoch.value());
+  follow->set_previous_epoch_end(previous->end.value());
+  const auto& runs = log.epochs().runs();
+  for (size_t next = runs.size(); next-- > 1;) {
+    if (runs[next - 1].epoch >= previous->epoch) continue;
+    auto* earlier = follow->add_earlier_epochs();
+    earlier->set_epoch(runs[next - 1].epoch.value());
+    earlier->set_end(runs[next].start.value());
   }
 }
 

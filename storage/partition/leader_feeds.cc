@@ -52,6 +52,16 @@ struct DeferredFollow {
   replica::FollowRequest request;
 };
 
+std::vector<std::pair<LeaderEpoch, Offset>> EarlierEpochsOf(const node::v1::Follow& follow) {
+  if (follow.previous_epoch_end() == 0) return {};
+  std::vector epochs{
+      std::pair(LeaderEpoch(follow.previous_epoch()), Offset(follow.previous_epoch_end()))};
+  for (const auto& each : follow.earlier_epochs()) {
+    epochs.emplace_back(LeaderEpoch(each.epoch()), Offset(each.end()));
+  }
+  return epochs;
+}
+
 // A follower that has to restart its log learns where, and the producer state there.
 FromLeader RefusalOf(const Partition& leader, const FollowName& name, ErrorCode code) {
   const log::Log& log = *leader.log();
@@ -230,8 +240,7 @@ void FeedStream::Follow(const node::v1::Follow& follow) {
                       .start = Offset(follow.log_start()),
                       .clean_end = Offset(follow.clean_end()),
                       .corrupt_end = Offset(follow.corrupt_end()),
-                      .previous_epoch = LeaderEpoch(follow.previous_epoch()),
-                      .previous_epoch_end = Offset(follow.previous_epoch_end()),
+                      .earlier_epochs = EarlierEpochsOf(follow),
                       .is_unsure = follow.is_loss_in_doubt(),
                       .may_lack_end = follow.may_lack_end()});
 }

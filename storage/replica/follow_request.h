@@ -2,7 +2,9 @@
 // A follower's wish, as the leader hears it, and the leader's answer.
 #pragma once
 
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
@@ -22,9 +24,8 @@ struct FollowRequest {
   Offset clean_end{0};
   // Where its last corrupt range ends.
   Offset corrupt_end{0};
-  // The epoch before `last_epoch` in its log, and where that ends.
-  LeaderEpoch previous_epoch = kNoLeaderEpoch;
-  Offset previous_epoch_end{0};
+  // The epochs before `last_epoch` in its log, the latest first, and where each ends.
+  std::vector<std::pair<LeaderEpoch, Offset>> earlier_epochs = {};
   // It may have lost its last records itself.
   bool is_unsure = false;
   // Its recovery found evidence of that.

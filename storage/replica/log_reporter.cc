@@ -33,14 +33,18 @@ metadata::ReplicaLog OwnLog(const ReplicaState& state) {
           .is_unsure = !state.is_sure()};
 }
 
-metadata::ReplicaLog LogOf(const FollowRequest& follower) {
+metadata::ReplicaLog LogOf(const FollowRequest& follower, LeaderEpoch leaders_last) {
+  const auto found = std::ranges::find_if(
+      follower.earlier_epochs, [&](const auto& each) { return each.first <= leaders_last; });
+  const auto [epoch, end] =
+      found == follower.earlier_epochs.end() ? std::pair(kNoLeaderEpoch, Offset(0)) : *found;
   return {.node = follower.node,
           .node_epoch = follower.node_epoch,
           .start = follower.start,
           .end = follower.offset,
           .last_epoch = follower.last_epoch,
-          .previous_epoch = follower.previous_epoch,
-          .previous_epoch_end = follower.previous_epoch_end,
+          .previous_epoch = epoch,
+          .previous_epoch_end = end,
           .corrupt_end = follower.corrupt_end,
           .is_unsure = follower.is_unsure,
           .may_lack_end = follower.may_lack_end};
@@ -63,7 +67,7 @@ metadata::LogReport CorruptionReport(const ReplicaState& state, const LogFaults&
 
 bool LogReporter::Hear(const ReplicaState& state, const FollowRequest& follower) {
   if (!state.unverified_end) return false;
-  const metadata::ReplicaLog log = LogOf(follower);
+  const metadata::ReplicaLog log = LogOf(follower, state.positions.last_epoch);
   const bool has_more = log.HasMoreThan(OwnLog(state));
   metadata::ReplicaLog& heard = heard_[log.node];
   if (heard != log) {

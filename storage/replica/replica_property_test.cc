@@ -260,9 +260,10 @@ class World {
     Node& node = nodes_[n];
     FollowRequest request = effect.request;
     request.is_unsure = !node.replica->is_sure();
-    if (const auto previous = EpochsOf(node).EndOf(request.last_epoch - 1, request.offset)) {
-      request.previous_epoch = previous->epoch;
-      request.previous_epoch_end = previous->end;
+    for (auto at = EpochsOf(node).EndOf(request.last_epoch - 1, request.offset); at;) {
+      request.earlier_epochs.emplace_back(at->epoch, at->end);
+      if (at->epoch <= LeaderEpoch(0)) break;
+      at = EpochsOf(node).EndOf(at->epoch - 1, request.offset);
     }
     node.streams[effect.leader.value()].up.push_back(Follow{effect.follow_id, request});
   }

@@ -73,8 +73,7 @@ FollowRequest Sure(FollowRequest request) {
 // Its records of epoch 4 follow those of epoch 3, which end at `from`.
 FollowRequest LaterLogOf(NodeId node, int more_records, Offset from) {
   FollowRequest request = LogOf(node, more_records, 4);
-  request.previous_epoch = LeaderEpoch(3);
-  request.previous_epoch_end = from;
+  request.earlier_epochs = {{LeaderEpoch(3), from}};
   return request;
 }
 
@@ -357,6 +356,14 @@ TEST(UnverifiedEnd, GivesWayToAnIneligibleLogOnlyIfThatContinuesItsOwn) {
     EXPECT_EQ(Elected().LeaderAfter(same, LaterLogOf(kOther, 1, kEnd)), kOther);
     EXPECT_EQ(Elected().LeaderAfter(same, LaterLogOf(kOther, 1, Offset(19))), kElected);
   });
+}
+
+TEST(UnverifiedEnd, GivesWayToALogThatContinuesItOverSeveralEpochs) {
+  for (const auto& [end, leader] : {std::pair(kEnd, kOther), std::pair(Offset(19), kElected)}) {
+    FollowRequest request = LogOf(kOther, 5, 5);
+    request.earlier_epochs = {{LeaderEpoch(4), kEnd + 2}, {LeaderEpoch(3), end}};
+    EXPECT_EQ(Elected().LeaderAfter(LogOf(kEligible, 0), request), leader);
+  }
 }
 
 // Node 3 led epoch 4 without the last records of epoch 3, which were committed later.
