@@ -255,8 +255,12 @@ LeaderChoice ChooseForUnverifiedEnd(const Candidates& all) {
 std::optional<metadata::SuspectedLoss> LossWith(const Candidates& all, NodeId chosen) {
   const LogReport& report = *all.rules.logs;
   const Offset end = chosen == all.partition.leader ? report.leader.end : all.LogOf(chosen)->end;
+  // With `cache`, nothing says any more which of the followers were in sync.
+  const bool are_all_witnesses = all.rules.is_cached && all.rules.min_insync > 1 &&
+                                 report.followers.size() + 1 == all.partition.replicas.size() &&
+                                 std::ranges::none_of(report.followers, &ReplicaLog::may_lack_end);
   const bool has_witness = std::ranges::any_of(report.followers, [&](const ReplicaLog& log) {
-    return all.IsElectable(log.node) && !log.may_lack_end;
+    return (all.IsElectable(log.node) || are_all_witnesses) && !log.may_lack_end;
   });
   if (report.leader.may_lack_end && !has_witness &&
       !PLANTED_BUG("unsure: a lost end is not recorded")) {
