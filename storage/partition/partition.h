@@ -242,7 +242,7 @@ class Partition : private log::LogEvents {
   const std::string folder_;
   PartitionHooks* const hooks_;
   const replica::ReplicaConfig config_;
-  const Offset known_high_watermark_;
+  Offset known_high_watermark_;
 
   LocalReplica replica_;
   Feeds feeds_;

@@ -64,6 +64,11 @@ void Partition::Settle() {
     for (const records::Marker& marker : std::exchange(missing_markers_, {})) AppendLost(marker);
   }
   if (replica_.stands() && is_sure() && log()->is_end_unverified()) replica_.log->ConfirmEnd();
+  // A log that has lost its end goes on, so what was saved of the lost part is void.
+  if (replica_.stands() && is_sure() && known_high_watermark_ > log()->end()) {
+    known_high_watermark_ = high_watermark();
+    replica_.host.strand.Post(lifetime_.Bind([this] { hooks_->HighWatermarkFell(id()); }));
+  }
   appends_.AnswerSafe();
   handover_.Review();
   deletions_.AnswerDone();

@@ -250,6 +250,26 @@ TEST_F(AcceptLoss, IsNotNeededIfALeaderLosesItsLogAndItsHighWatermarks) {
   EXPECT_THAT(Consume("orders"), ElementsAre("a", "b", "c"));
 }
 
+TEST_F(AcceptLoss, IsNotNeededAgainAfterACompactedLogHasGoneOn) {
+  Create(1, {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "1000"}});
+  SendEach({"a", "b", "a", "b"});
+  cluster_.world().RunFor(seconds(60));
+  const std::string node = NameOf(Leader());
+  ASSERT_TRUE(LogOn(node).may_have_gaps());
+  ASSERT_TRUE(cluster_.Stop({node}));
+  sim::SimDisk& disk = cluster_.world().process(node).disk();
+  sim::FileTree files = disk.Copy();
+  ASSERT_TRUE(files.Remove(Concat("partitions/", id_.topic.ToString(), '-', id_.index)));
+  disk.PutBack(files);
+  cluster_.Restart(node);
+  cluster_.world().RunFor(seconds(20));
+  EXPECT_NE(AcceptAll(), "");
+  ASSERT_TRUE(cluster_.Stop({node}));
+  cluster_.Restart(node);
+  cluster_.world().RunFor(seconds(20));
+  EXPECT_THAT(Findings(), Not(HasSubstr("records_may_be_lost")));
+}
+
 TEST_F(AcceptLoss, HealsThreeReplicasWithTheSameCorruptBatch) {
   Create(3);
   SendEach({"a", "b", "c"});
