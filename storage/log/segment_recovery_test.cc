@@ -147,6 +147,22 @@ TEST(CacheLog, KeepsTheBatchesBehindACorruptOne) {
   EXPECT_EQ(t.Reads(), "..x..");
 }
 
+TEST(CacheLog, RecognizesAnotherPartitionsBatchOnceUpkeepHasRun) {
+  Replica t(EvenHistory(3), {.flush = false}, Flush::kJournal);
+  t.Open();
+  for (const std::string& batch : t.history) {
+    ASSERT_TRUE(t.log->AppendAsFollower(Bytes::FromString(batch), HeaderOf(batch).leader_epoch));
+    t.world.RunAll();
+  }
+  t.Upkeep(0);
+  t.StopBy(Stop::kKill);
+  const Place place = t.PlaceOf(1);
+  const std::string foreign = BatchAt(1, 2, std::string(32, 'w'));
+  t.Edit(place.path, [&](std::string& bytes) { bytes.replace(place.position, 100, foreign); });
+  ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+  EXPECT_EQ(t.Reads(), ".x.");
+}
+
 TEST(CacheLog, SuspectsALossIfItCannotFindTheNextBatch) {
   KilledCacheReplica t;
   t.ZeroHeader(2);

@@ -25,6 +25,11 @@ host::Task<void> Upkeep::Run(Offset limit, std::optional<WallTime> now) {
     if (kept) kept = co_await retired_.RemoveDue();
     if (kept) kept = co_await ClearDoubt();
     if (kept) kept = co_await recovery_point_.CompleteFolds();
+    // No journal names the batches of a `cache` log, so a kill must not lose many identifiers.
+    if (kept && !log_.options.flush && log_.segments.has_active()) {
+      const auto identifiers = log_.segments.back()->identifiers;
+      if (identifiers && !identifiers->buffer().empty()) kept = co_await identifiers->Write();
+    }
     if (!kept) deleter_.Failed(kept.error());
     busy.End();
     recovery_point_.RenewIfCurrent();
