@@ -110,6 +110,27 @@ Result<Bytes> NoOtherReplica(Offset /*from*/, Offset /*to*/) {
   return Fail(Error::Kind::kUnavailable, "there is no other replica");
 }
 
+TEST(Repair, AnOnlyReplicaDropsIdentifiersFromBeforeACompaction) {
+  for (const bool is_corrupt : {false, true}) {
+    LogOptions options = SmallSegments();
+    options.has_other_replicas = false;
+    Replica t(EvenHistory(8), options);
+    t.Fill();
+    const std::string path = PathOf(IdentifiersName(Offset(0)));
+    const std::string outdated = t.files().at(path);
+    t.history.erase(t.history.begin(), t.history.begin() + 2);
+    t.Put(t.log->CleanedPath(Offset(0)), t.history[0] + t.history[1]);
+    ASSERT_TRUE(t.Replace({Offset(0)}));
+    t.StopBy(Stop::kClean);
+    t.Put(path, outdated);
+    if (is_corrupt) t.Flip(1);
+    t.Open();
+    EXPECT_FALSE(t.Read(3, 8));
+    EXPECT_EQ(t.Repair(NoOtherReplica).has_value(), !is_corrupt);
+    EXPECT_EQ(t.Reads(), is_corrupt ? "xx...." : "......");
+  }
+}
+
 TEST(Repair, TakesWhatTheJournalHasAlsoBehindWhatItLacks) {
   History history = EvenHistory(5);
   history[1] = BatchAt(1, 2, std::string(kLargeBytes, 'v'));

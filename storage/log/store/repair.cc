@@ -25,6 +25,7 @@
 #include "storage/log/log.h"
 #include "storage/log/segment.h"
 #include "storage/log/segment_scan.h"
+#include "storage/log/store/outdated_identifiers.h"
 #include "storage/log/store/replacer.h"
 #include "storage/log/store/segment_rewrite.h"
 #include "storage/log/store/segments.h"
@@ -92,7 +93,17 @@ host::Task<Result<Bytes>> Repair::Supply(Offset from, Offset to) {
 
 host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment) {
   outage_.reset();
-  CO_RETURN_IF_ERROR(co_await Survey(segment));
+  if (const auto surveyed = co_await Survey(segment); !surveyed) {
+    // Another replica's batches are better evidence than the segment's own bytes.
+    const bool has_no_source =
+        !log_->options.has_other_replicas || surveyed.error().kind == Error::Kind::kCorrupt;
+    if (!has_no_source || log_->turns.IsOver() || !log_->segments.Contains(segment)) {
+      co_return surveyed;
+    }
+    const auto dropped =
+        co_await DropOutdatedIdentifiers(log_, parts_.files, parts_.recovery_point, segment);
+    co_return dropped.value_or(false) ? Result<void>() : surveyed;
+  }
   if (log_->damages.Find(segment->base(), segment->end()) == nullptr) co_return Result<void>();
   if (PLANTED_BUG("log: damage is forgotten, not mended")) {
     log_->damages.Remove(segment->base(), segment->end());
