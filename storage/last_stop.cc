@@ -3,7 +3,6 @@
 
 #include <optional>
 #include <string>
-#include <tuple>
 #include <utility>
 
 #include "common/base/error.h"
@@ -46,9 +45,10 @@ host::Task<Result<LastStop>> TakeLastStop(host::Disk* disk) {
   co_return marked && *marked == name ? LastStop::kKill : LastStop::kPowerFailure;
 }
 
-host::Task<void> MarkLogsOpen(host::Disk* disk) {
+host::Task<Result<void>> MarkLogsOpen(host::Disk* disk) {
   const auto name = co_await NameOfPageCache(disk);
-  if (name) std::ignore = co_await identity::ReplaceFile(*disk, kPageCacheFile, *name);
+  if (!name) co_return Result<void>();
+  co_return co_await identity::ReplaceFile(*disk, kPageCacheFile, *name);
 }
 
 host::Task<Result<void>> MarkLogsClosed(host::Disk* disk) {

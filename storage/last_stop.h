@@ -24,7 +24,7 @@ enum class LastStop : uint8_t {
 // It precedes the opening of any log, because it also removes the mark of a clean stop.
 host::Task<Result<LastStop>> TakeLastStop(host::Disk* disk);
 // It follows the recovery of every log. Until it has succeeded, a crash counts as a power failure.
-host::Task<void> MarkLogsOpen(host::Disk* disk);
+host::Task<Result<void>> MarkLogsOpen(host::Disk* disk);
 // It follows the closing of every log, and the last write of the high watermarks.
 host::Task<Result<void>> MarkLogsClosed(host::Disk* disk);
 

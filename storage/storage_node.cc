@@ -561,7 +561,12 @@ void StorageNode::LetIn() {
     if (!disks_.Works(folder)) continue;
     // If it stays, the next crash reports the loss again.
     folder.disk->Remove(journal::kLossMarkerFile, [](const Result<void>&) {});
-    host::Spawn(MarkLogsOpen(folder.disk));
+    host::Spawn<Result<void>>(
+        MarkLogsOpen(folder.disk),
+        lifetime_.Bind([this, id = folder.identity.directory](const Result<void>& marked) {
+          if (marked || marked.error().kind == Error::Kind::kFull) return;
+          DirectoryFailed(id, marked.error());
+        }));
   }
 }
 
