@@ -342,6 +342,10 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
   found_.scanned_bytes += recovered.scanned_bytes;
   if (turns_ != nullptr) turns_->CountScanned(recovered.scanned_bytes);
   found_.Doubt(recovered.end_doubt);
+  // Nothing says how far the last segment of a `cache` log had grown since its checkpoint.
+  if (recovered.is_short && next == Offset::Max() && !options_.flush) {
+    found_.Doubt(EndDoubt::kMayLack);
+  }
   if (recovered.is_short) CO_RETURN_IF_ERROR(co_await Refold(segment, true));
   if (next != Offset::Max() && segment->indexes) {
     segment->file.fold.Finish(*segment->indexes);

@@ -172,6 +172,16 @@ TEST(CacheLog, SuspectsALossIfItCannotFindTheNextBatch) {
   EXPECT_NE(t.world.Find(PathOf("weir-set-aside-2")), nullptr);
 }
 
+TEST(CacheLog, SuspectsALossIfItIsShorterThanItsCheckpoint) {
+  KilledCacheReplica t;
+  ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+  t.StopBy(Stop::kClean);
+  t.Shorten(3);
+  ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+  EXPECT_EQ(t.Reads(), "...xx");
+  EXPECT_TRUE(t.log->may_lack_end());
+}
+
 TEST(CacheLog, SuspectsNothingAfterAnInterruptedWrite) {
   for (const size_t written : {10, 80}) {
     KilledCacheReplica t;
