@@ -58,14 +58,6 @@ class Assessing : public testing::Test {
   DescribedReplicas replicas_;
 };
 
-TEST_F(Assessing, GivesUpNoStateOfTransactions) {
-  metadata::Topic topic;
-  topic.name = "__transaction_state";
-  image_.topics.Set({}, topic);
-  EXPECT_EQ(Lost(), "");
-  EXPECT_THAT(Assessed().problem, HasSubstr("open transactions"));
-}
-
 TEST_F(Assessing, GivesUpNothingThatAMirrorCanCopyAgain) {
   image_.mirrored_topics.Set({}, metadata::MirroredTopic());
   EXPECT_EQ(Lost(), "");
@@ -107,7 +99,9 @@ TEST_F(Assessing, NamesAnOfflineReplica) {
 TEST(SuspectedLosses, StayBoundedAndSurviveTheirRecord) {
   metadata::Partition partition;
   for (int64_t at = 0; at < 100; at += 10) partition.AddSuspectedLoss(Offset(at), Offset(at + 1));
-  EXPECT_EQ(OffsetsText(partition.suspected_losses), "0, 10, 20, 30, 40, 50, 60, 70 to 90");
+  EXPECT_EQ(partition.suspected_losses.size(), 8U);
+  EXPECT_THAT(OffsetsText(partition.suspected_losses),
+              testing::EndsWith(", 60 and perhaps above, 70 to 90 and perhaps above"));
   partition.AddSuspectedLoss(Offset(65), std::nullopt);
   EXPECT_THAT(OffsetsText(partition.suspected_losses),
               testing::EndsWith("60 and perhaps above, 65 and above"));

@@ -251,7 +251,8 @@ TEST_F(DirectoryTest, TellsItsRoomWhenItIsAnother) {
   world_.RunFor(seconds(5));
   ASSERT_EQ(told.size(), 1u);
   const uint64_t free = *directory_->free();
-  EXPECT_EQ(told[0], (RoomLeft{100 * kMegabyte, free, 8 * kMegabyte, false}));
+  const uint64_t file_system = process_.disk().space().file_system;
+  EXPECT_EQ(told[0], (RoomLeft{100 * kMegabyte, free, 8 * kMegabyte, false, file_system}));
   EXPECT_FALSE(directory_->AdmitAppend(free));
   ASSERT_EQ(told.size(), 2u) << "at once";
   EXPECT_TRUE(told[1].is_full);
