@@ -197,6 +197,7 @@ class WithLostObject(ConsoleCase):
         self.store.set_faults(is_down=True)
         browser.open("about:blank")
         cluster.sh("weir dev kill node-1 node-2 node-3 && weir dev restart --killed")
+        cluster.sh(f"curl -s --retry 60 --retry-delay 1 --retry-connrefused {cluster.page_url(1)}")
         self.open("bucket")
         browser.see_stat("Damaged objects", "Unknown")
         self.assertIsNone(cluster.weir("bucket", "status")["damaged_object_count"])
