@@ -2,6 +2,7 @@
 #include "tests/combined/epilogue.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <set>
 #include <string>
@@ -100,6 +101,18 @@ void DeleteFinishedMirrors(Deployment& deployment) {
   }
 }
 
+// A restored route whose source is a mirror's copy begins at its saved position with a new
+// producer. Only one that has saved all of its progress, which it does every second, repeats
+// nothing.
+void LetRoutesOfMirrorsSave(Site& site) {
+  for (const auto& [name, route] : site.image().routes) {
+    const metadata::Topic* source = site.image().TopicNamed(route.source);
+    if (source != nullptr && site.image().IsMirrored(source->id)) {
+      return site.RunFor(std::chrono::seconds(3));
+    }
+  }
+}
+
 bool Restart(Deployment& deployment) {
   Site& site = deployment.site();
   for (const std::string& name : site.servers()) site.cluster().Kill(name);
@@ -131,6 +144,7 @@ void RestartBackUpAndRestore(Deployment& deployment) {
   deployment.site().SilenceAppProcess();
   DeleteFinishedMirrors(deployment);
   if (!Restart(deployment)) return;
+  LetRoutesOfMirrorsSave(deployment.site());
   const std::set<std::string> topics = UploadedTopics(deployment.site().image());
   Facts before = DefinitionsIn(deployment.site().image());
   for (const std::string& topic : topics) {
