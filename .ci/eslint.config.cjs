@@ -9,12 +9,15 @@ const MARKUP = "/^(dangerouslySetInnerHTML|innerHTML|outerHTML|insertAdjacentHTM
 module.exports = [
   javascript.configs.recommended,
   ...typescript.configs.recommended,
-  hooks.configs["recommended-latest"],
+  hooks.configs.flat.recommended,
   {
     files: ["**/*.ts", "**/*.tsx"],
     rules: {
       eqeqeq: "error",
       "no-eval": "error",
+      // These are for the React Compiler, which does not compile the console.
+      "react-hooks/refs": "off",
+      "react-hooks/set-state-in-effect": "off",
       "no-restricted-syntax": [
         "error",
         { selector: `[name=${MARKUP}]`, message: "Names and records are text, never markup." },

@@ -54,7 +54,7 @@ async function* pagesOf(
       }
       failures = 0;
     } catch (thrown) {
-      if (signal.aborted) throw new Error("It was stopped.");
+      if (signal.aborted) throw new Error("It was stopped.", { cause: thrown });
       const { isTransient, code } = ApiError.from(thrown);
       // A quota may hold it back for any time.
       const isThrottled = code === "resource_exhausted";
