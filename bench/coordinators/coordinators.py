@@ -6,7 +6,7 @@ acknowledged from the page cache; offsets and transactions are flushed by Weir, 
 Kafka is warmed up with a row's load, and then runs until three rounds in a row agree within 10 %.
 The lean client joins the group through franz-go, and sends its commits on plain connections.
 
-Needs Python 3, kcat, Go 1.26, Java 17 and Maven with their registries, and an optimised build:
+Needs Python 3, kcat, Go 1.27, Java 25 and Maven with their registries, and an optimised build:
   bazel build --config=opt //cli:weir //controller //storage
 
   bench/coordinators/coordinators.py                           all rows, in about five minutes

@@ -3,7 +3,7 @@
 """A mirror beside MirrorMaker 2, from the same Kafka broker into the same Weir node.
 bench/README.md describes the rows.
 
-Needs Java 17, Maven with its registry, kcat, python3-confluent-kafka and an optimised build:
+Needs Java 25, Maven with its registry, kcat, python3-confluent-kafka and an optimised build:
   bazel build --config=opt //cli:weir //controller //storage //bench/lean
 
   bench/mirroring/mirroring.py                                    all rows

@@ -3,7 +3,7 @@
 """A work queue on three nodes of Weir, of a warm Kafka and of RabbitMQ, one after the other on this
 machine, as one table with ratios. bench/README.md describes the rows.
 
-Needs Python 3, kcat, Go 1.26, Java 17, Maven and apt with their registries, and an optimised build:
+Needs Python 3, kcat, Go 1.27, Java 25, Maven and apt with their registries, and an optimised build:
   bazel build --config=opt //cli:weir //controller //storage
 
   bench/queues/queues.py                           all rows on all three

@@ -4,7 +4,7 @@
 has a connection, no fetch session, and one Fetch of all its partitions waiting at any time, with
 the clients' default wait of 500 ms.
 
-Needs Python 3 and an optimised build; for Kafka also kcat, Java 17 and Maven with its registry:
+Needs Python 3 and an optimised build; for Kafka also kcat, Java 25 and Maven with its registry:
   bazel build --config=opt //cli:weir //controller //storage
 
   bench/records/idle_consumers.py                    Weir, then Kafka

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Records in and out of Weir, of a warm Kafka and of the floor, in turns, as one table.
 
-Needs Python 3, kcat, Java 17, Maven and its registry (for Kafka), and an optimised build:
+Needs Python 3, kcat, Java 25, Maven and its registry (for Kafka), and an optimised build:
   bazel build --config=opt //cli:weir //controller //storage //bench/records:load \\
     //bench/lean //bench/floor
 

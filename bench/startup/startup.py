@@ -3,7 +3,7 @@
 """The time from the start of a broker's process to the first record that a group has consumed,
 and the memory then: `weir dev run` beside one Kafka broker. bench/README.md has the method.
 
-Needs Java 17, Maven, kcat and an optimised build:
+Needs Java 25, Maven, kcat and an optimised build:
   bazel build --config=opt //cli:weir //controller //storage
 """
 

@@ -8,7 +8,7 @@
   <packaging>pom</packaging>
   <properties>
     <iceberg.version>1.12.0</iceberg.version>
-    <hadoop.version>3.4.2</hadoop.version>
+    <hadoop.version>3.5.0</hadoop.version>
   </properties>
   <profiles>
     <profile>
@@ -17,13 +17,13 @@
         <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>
-          <version>1.7.36</version>
+          <version>2.0.20</version>
         </dependency>
         <dependency>
           <groupId>org.apache.kafka</groupId>
           <artifactId>connect-runtime</artifactId>
           <!-- The Iceberg sink needs the class utils.AppInfoParser, which 4.4.0 lacks. -->
-          <version>4.3.1</version>
+          <version>4.3.2</version>
         </dependency>
       </dependencies>
     </profile>
@@ -33,7 +33,7 @@
         <dependency>
           <groupId>io.debezium</groupId>
           <artifactId>debezium-connector-postgres</artifactId>
-          <version>3.7.1.Final</version>
+          <version>3.8.0.Final</version>
         </dependency>
       </dependencies>
     </profile>
@@ -68,7 +68,7 @@
         <dependency>
           <groupId>org.postgresql</groupId>
           <artifactId>postgresql</artifactId>
-          <version>42.7.13</version>
+          <version>42.7.15</version>
         </dependency>
       </dependencies>
     </profile>

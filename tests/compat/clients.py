@@ -3,7 +3,7 @@
 """Kafka's clients in several languages, and Kafka's own command-line tools, against three nodes and
 three controllers of Weir on this machine. Prints docs/reference/kafka-clients.md.
 
-On demand only; ./test has librdkafka and kcat. Needs Python 3, Java 17, Maven, Go 1.26 and Node 20
+On demand only; ./test has librdkafka and kcat. Needs Python 3, Java 25, Maven, Go 1.27 and Node 26
 with their registries, OpenTofu, and some fifteen minutes.
 
   tests/compat/clients.py > docs/reference/kafka-clients.md     all of them, on what is built now

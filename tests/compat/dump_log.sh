@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Compares the files of a partition with Kafka's own code: Kafka's DumpLogSegments reads what Weir
 # wrote, in every codec, and what it compacted; and Weir reads what a Kafka wrote, after a clean stop
-# of it and after a kill. On demand only; ./test does not run it. Needs Java 17, a minute, and Kafka's
+# of it and after a kill. On demand only; ./test does not run it. Needs Java 25, a minute, and Kafka's
 # jars: those that bench/records has fetched, or Maven.
 #
 #   tests/compat/dump_log.sh

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Follows docs/guides/migrating-from-kafka.md from a real Kafka broker to Weir, and back.
 
-On demand only. Needs `bazel build //tests/stage`, Java 17, Maven and pip with their registries,
+On demand only. Needs `bazel build //tests/stage`, Java 25, Maven and pip with their registries,
 and about two minutes. With WEIR_TEST_LOGS=FOLDER it keeps what each step and MirrorMaker print.
 """
 

@@ -4,7 +4,7 @@
 the responses. Exits 1 on a difference that intended.txt lacks, or if an API that Weir serves was
 never asked.
 
-Needs Java 17, Maven, kcat, and `bazel build //cli:weir //controller //storage`.
+Needs Java 25, Maven, kcat, and `bazel build //cli:weir //controller //storage`.
 """
 
 import argparse

@@ -21,7 +21,7 @@ public record Order(String item, long cents) {
   static Optional<Order> parse(String json) {
     try {
       return Optional.ofNullable(json == null ? null : JSON.readValue(json, Order.class));
-    } catch (JsonProcessingException e) {
+    } catch (JsonProcessingException _) {
       return Optional.empty();
     }
   }

@@ -33,7 +33,7 @@ public class Revenue {
 
     var streams = new KafkaStreams(topology(), settings);
     var failed = new CountDownLatch(1);
-    streams.setStateListener((state, previous) -> {
+    streams.setStateListener((state, _) -> {
       if (state == KafkaStreams.State.ERROR) {
         failed.countDown();
       }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Writes golden.txt anew: messages of every API in ../schema as Kafka's own library makes them. To be
-# run when a schema file was added. Needs Java 17 and Maven.
+# run when a schema file was added. Needs Java 25 and Maven.
 #
 #   storage/kafka/testdata/golden_messages.sh
 set -euo pipefail

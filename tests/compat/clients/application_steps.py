@@ -177,9 +177,9 @@ def shout(on: Stage) -> None:
 
 
 STEPS: dict[str, Callable[[Stage], None]] = {
-    "Connect 4.3.1, distributed: file source and sink, the worker restarted": connect_files,
-    "MirrorMaker 2, 4.3.1: from Weir": mirror_weir,
-    "MirrorMaker 2, 4.3.1: from Kafka": mirror_kafka,
-    "Spring Boot 4.2.0: @KafkaListener, KafkaTemplate, transactions": shout,
+    "Connect 4.3.2, distributed: file source and sink, the worker restarted": connect_files,
+    "MirrorMaker 2, 4.3.2: from Weir": mirror_weir,
+    "MirrorMaker 2, 4.3.2: from Kafka": mirror_kafka,
+    "Spring Boot 4.2.1: @KafkaListener, KafkaTemplate, transactions": shout,
     "Streams 4.4.0: word count, exactly_once_v2, it and its coordinator killed": count_words,
 }

@@ -3,7 +3,7 @@
 """Moves running applications from Apache Kafka to Weir with `weir mirror`, and kills a broker on
 each side meanwhile. Applications.java has the applications and their checks.
 
-On demand only. Needs `bazel build //tests/stage`, Java 17, kcat, Maven, Go and pip with their
+On demand only. Needs `bazel build //tests/stage`, Java 25, kcat, Maven, Go and pip with their
 registries, and about three minutes.
 """
 

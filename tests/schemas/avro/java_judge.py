@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares Weir's Avro library with Avro's Java library, on generated schemas and payloads.
 
-It needs Java 17, Maven, and `bazel build //tests/schemas/avro:avro_lines`. It prints how often
+It needs Java 25, Maven, and `bazel build //tests/schemas/avro:avro_lines`. It prints how often
 each outcome occurred, and fails if the two differ in a way that is not listed here.
 """
 

@@ -1,6 +1,6 @@
 module weir/topicctl
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/segmentio/topicctl/cmd/topicctl
 
