@@ -1,4 +1,7 @@
-"""Precompiled headers: the system's for all sources, and Weir's own for those that include them."""
+"""Precompiled headers: the system's for all sources, and Weir's own for those that include them.
+
+They are chained, which only clang can do. With GCC these rules provide nothing.
+"""
 
 load(":link_last.bzl", "linked_last")
 
@@ -47,6 +50,9 @@ _ROOTS = {
 _OF_FEATURES = ["common/metadata/mirror.h", "common/metadata/route.h"]
 
 _TOOLCHAIN = attr.label(default = "@bazel_tools//tools/cpp:current_cc_toolchain")
+
+def _is_gcc(ctx):
+    return ctx.var.get("weir_compiler") == "gcc"
 
 def _compiler(ctx, copts):
     toolchain = ctx.attr._toolchain[cc_common.CcToolchainInfo]
@@ -103,6 +109,8 @@ def _precompile_system(ctx):
     lines = ["#include <" + name + ">" for name in ctx.attr.headers] + ctx.attr.code
     shares_code = bool(ctx.attr.shared_code_linkopts)
     _run_compiler(ctx, output, lines, ctx.attr.copts, ["-fpch-codegen"] if shares_code else [])
+    if _is_gcc(ctx):
+        return [CcInfo(), Precompiled(file = output, copts = ctx.attr.copts)]
     return [
         DefaultInfo(files = depset([output])),
         CcInfo(
@@ -177,6 +185,9 @@ def _candidates_of(ctx):
 
 def _choose(ctx):
     output = ctx.actions.declare_file(ctx.label.name)
+    if _is_gcc(ctx):
+        ctx.actions.write(output, "")
+        return [CcInfo(compilation_context = cc_common.create_compilation_context(headers = depset([output])))]
     base = ctx.attr.system[Precompiled].file
     candidates = _candidates_of(ctx)
     if candidates:

@@ -5,7 +5,7 @@ load(":link_last.bzl", "link_last", "link_optimized_first")
 load(":precompiled.bzl", "precompiled_flags")
 load(":unity.bzl", "unity_srcs")
 
-_WARNINGS = [
+_STRICT = [
     "-Wall",
     "-Wextra",
     "-Wshadow",
@@ -15,6 +15,12 @@ _WARNINGS = [
     "-Wno-missing-field-initializers",
     "-Werror",
 ]
+
+_WARNINGS = select({
+    # GCC also warns of a constructor's parameter that has its member's name, and of Debian's headers.
+    "//bazel:gcc": [flag for flag in _STRICT if flag not in ("-Wshadow", "-Werror")],
+    "//conditions:default": _STRICT,
+})
 
 def in_default_build(values):
     return select({"//bazel:fastbuild": values, "//conditions:default": []})
@@ -51,8 +57,12 @@ _WITHOUT_SYMBOLS = select({"//bazel:stripped": ["-Wl,-s"], "//conditions:default
 def _code():
     return _ALL_CODE + _OTHER_FLAGS if native.package_name().split("/")[0] == "cli" else CODE
 
-_COPTS = CODE + ["-include-pch", "$(BINDIR)/bazel/headers.pch"]
-_TEST_COPTS = TEST_CODE + ["-include-pch", "$(BINDIR)/bazel/test_headers.pch"]
+def _including(headers):
+    flags = ["-include-pch", "$(BINDIR)/bazel/{}.pch".format(headers)]
+    return select({"//bazel:gcc": [], "//conditions:default": flags})
+
+_COPTS = CODE + _including("headers")
+_TEST_COPTS = TEST_CODE + _including("test_headers")
 
 def _precompiled(name, system, srcs, deps, kwargs, own_root = None):
     """The copts and deps that give a target its precompiled header."""

@@ -30,9 +30,12 @@ const Tokenizer::Settings& Tokenizer::Callbacks() {
   return kCallbacks;
 }
 
-// Bazel cannot see which library the system has, so a pragma tells the linker.
+// Bazel cannot see which library the system has, so a section of dependent libraries tells lld.
+// GCC has no pragma for that.
+#define WEIR_LINK(library) \
+  asm(".pushsection .deplibs, \"MS\", %0x6fff4c04, 1; .asciz \"" library "\"; .popsection")
 #if __has_include(<llhttp.h>)
-#pragma comment(lib, "llhttp")
+WEIR_LINK("llhttp");
 
 Tokenizer::Tokenizer(Listener& listener) : listener_(listener) {
   llhttp_init(&parser_, HTTP_REQUEST, &Callbacks());
@@ -67,7 +70,7 @@ std::string_view Tokenizer::method() const {
 bool Tokenizer::should_keep_alive() const { return llhttp_should_keep_alive(&parser_) != 0; }
 
 #else
-#pragma comment(lib, "http_parser")
+WEIR_LINK("http_parser");
 
 Tokenizer::Tokenizer(Listener& listener) : listener_(listener) {
   http_parser_init(&parser_, HTTP_REQUEST);

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "common/telemetry/build_version.h"
 
+#if !defined(__clang__) && __GNUC__ < 16
+#error "Weir needs GCC 16 or later, or clang. GCC 12 is known to miscompile its coroutines."
+#endif
+
 namespace weir {
 
 namespace {
