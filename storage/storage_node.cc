@@ -719,7 +719,8 @@ host::Task<void> StorageNode::WriteCleanStop(NodeEpoch epoch) {
     writes.push_back(identity::ReplaceChecksummedFile(folder.disk, kCleanStopFile, text));
     writes.push_back(MarkLogsClosed(folder.disk));
   }
-  for (const Result<void>& written : co_await host::All(std::move(writes))) {
+  for (const auto awaited = co_await host::All(std::move(writes));
+       const Result<void>& written : awaited) {
     if (!written) LOG(ERROR) << "cannot write down the clean stop: " << written.error();
   }
 }

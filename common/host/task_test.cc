@@ -60,7 +60,8 @@ Task<int> Sum(Pending& pending, int tasks, std::shared_ptr<int> witness) {
   for (int i = 0; i < tasks; ++i) all.push_back(Ask(pending));
   int sum = *witness;
   int place = 1;
-  for (int value : co_await All(std::move(all))) sum += value * place++;
+  for (const auto awaited = co_await All(std::move(all)); int value : awaited)
+    sum += value * place++;
   co_return sum;
 }
 

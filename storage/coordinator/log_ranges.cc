@@ -39,7 +39,8 @@ host::Task<RangesById> FindLogRanges(Peers* peers, std::set<PartitionId> partiti
     requests.push_back(FindRangesAt(peers, leader, std::move(led), timestamp_ms, timeout));
   }
   RangesById ranges;
-  for (RangesById& some : co_await host::All(std::move(requests))) ranges.merge(some);
+  for (auto awaited = co_await host::All(std::move(requests)); auto& some : awaited)
+    ranges.merge(some);
   co_return ranges;
 }
 

@@ -172,7 +172,8 @@ host::Task<Answer<void>> Survey(const ShardCore* core, host::Caller caller, v1::
     tasks.push_back(FindDependents(core, caller, *only, &dependents));
   }
   bool loses_any = false;
-  for (const std::optional<Loss>& loss : co_await host::All(std::move(tasks))) {
+  for (const auto awaited = co_await host::All(std::move(tasks));
+       const std::optional<Loss>& loss : awaited) {
     if (!loss) continue;
     loses_any = true;
     const metadata::Topic* topic = TopicOf(image, loss->resource);

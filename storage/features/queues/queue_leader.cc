@@ -209,7 +209,8 @@ host::Task<Answer<admin::v1::AcknowledgeRecordsResponse>> QueueLeader::Acknowled
                                    static_cast<share::AckType>(each.type())));
   }
   admin::v1::AcknowledgeRecordsResponse response;
-  for (const Answer<void>& outcome : co_await host::All(std::move(calls))) {
+  for (const auto awaited = co_await host::All(std::move(calls));
+       const Answer<void>& outcome : awaited) {
     auto* result = response.add_results();
     if (!outcome) PutRefusal(outcome.error(), result);
   }

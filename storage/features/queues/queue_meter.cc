@@ -79,7 +79,7 @@ host::Task<std::map<int32_t, coordinator::share::State>> QueueMeter::CopyStates(
     return active;
   };
   States states;
-  for (States& some : co_await core_.ReadShards(copy)) states.merge(some);
+  for (auto awaited = co_await core_.ReadShards(copy); auto& some : awaited) states.merge(some);
   co_return states;
 }
 
@@ -121,7 +121,7 @@ host::Task<Answer<node::v1::MeasureQueuesResponse>> QueueMeter::MeasureQueues(
 
 host::Task<std::vector<admin::v1::Queue>> QueueMeter::MeasureAll(Duration timeout) {
   Groups groups;
-  for (const auto& [index, state] : co_await CopyStates()) {
+  for (const auto awaited = co_await CopyStates(); const auto& [index, state] : awaited) {
     for (const auto& [id, group] : state) {
       if (group.exists()) groups.emplace(id, group);
     }
@@ -198,7 +198,8 @@ host::Task<void> QueueMeter::AddTimestamps(const std::vector<StoredQueue>& queue
   for (auto& positions : requests) {
     lookups.push_back(FindTimestamps(&core_.host.strand, &timestamps_, std::move(positions)));
   }
-  for (const Timestamps& found : co_await host::All(std::move(lookups))) {
+  for (const auto awaited = co_await host::All(std::move(lookups));
+       const Timestamps& found : awaited) {
     for (const auto& [position, at] : found) {
       reports.timestamps[{position.partition, position.offset}] =
           at == storage::TimestampLookup::kNoRecord ? std::nullopt : std::optional(at);

@@ -88,7 +88,8 @@ host::Task<Answer<FindConsumerGroupsResponse>> GroupListService::FindConsumerGro
     return active;
   };
   States states;
-  for (States& some : co_await core_.ReadShards(copy_states)) states.merge(some);
+  for (auto awaited = co_await core_.ReadShards(copy_states); auto& some : awaited)
+    states.merge(some);
   auto search = [states = std::move(states), wanted = *topic] {
     FindConsumerGroupsResponse response;
     for (const auto& [partition, state] : states) {

@@ -75,7 +75,8 @@ void HistoryService::StartSampling() {
 
 host::Task<void> HistoryService::Sample() {
   Totals totals;
-  for (const Totals& shard : co_await core_.ReadShards(TotalsOf)) totals += shard;
+  for (const auto awaited = co_await core_.ReadShards(TotalsOf); const Totals& shard : awaited)
+    totals += shard;
   history_.Record(totals, core_.host.clock.Now(), core_.host.clock.WallNow());
   StartSampling();
 }

@@ -54,7 +54,8 @@ class BackupCollector {
     std::vector<host::Task<Result<void>>> parts;
     parts.push_back(point.CollectCuts(std::move(tail_folder)));
     parts.push_back(ReadGroups(point.id()));
-    for (const Result<void>& part : co_await host::All(std::move(parts))) {
+    for (const auto awaited = co_await host::All(std::move(parts));
+         const Result<void>& part : awaited) {
       if (!part) co_return part;
     }
     co_return Result<void>();

@@ -65,7 +65,8 @@ host::Task<Result<void>> SkipLaterEpochs(host::Host host, Backup& backup) {
   while (workers.size() < kConcurrentListings) {
     workers.push_back(RaiseEpochs(host, backup.image, unlisted));
   }
-  for (const Result<void>& raised : co_await host::All(std::move(workers))) {
+  for (const auto awaited = co_await host::All(std::move(workers));
+       const Result<void>& raised : awaited) {
     if (!raised) co_return std::unexpected(raised.error().While("listing the topics' objects"));
   }
   co_return Result<void>();

@@ -248,7 +248,8 @@ host::Task<Result<void>> AdoptTails(host::Host host, std::string folder, Backup&
   for (std::vector<PartitionId>& share : shares) {
     if (!share.empty()) workers.push_back(AdoptEach(host, folder, backup, std::move(share)));
   }
-  for (const Result<void>& adopted : co_await host::All(std::move(workers))) {
+  for (const auto awaited = co_await host::All(std::move(workers));
+       const Result<void>& adopted : awaited) {
     if (!adopted) co_return std::unexpected(adopted.error().While("copying the backup's tails"));
   }
   co_return Result<void>();

@@ -161,7 +161,8 @@ class RestorePoints {
     }
     Response response;
     std::set<PartitionId> done;
-    for (const Answer<ShardPart>& part : co_await host::All(std::move(visits))) {
+    for (const auto awaited = co_await host::All(std::move(visits));
+         const Answer<ShardPart>& part : awaited) {
       if (!part) co_return std::unexpected(part.error());
       done.insert(part->done.begin(), part->done.end());
       response.mutable_cuts()->Add(part->cuts.begin(), part->cuts.end());

@@ -140,7 +140,7 @@ host::Task<Answer<node::v1::ReadCopiesResponse>> CopyFeature::ServeReadCopies(
     return part;
   };
   node::v1::ReadCopiesResponse response;
-  for (const auto& part : co_await ReadShards(read)) {
+  for (const auto awaited = co_await ReadShards(read); const auto& part : awaited) {
     response.mutable_copies()->MergeFrom(part.copies());
     response.set_copied_bytes(response.copied_bytes() + part.copied_bytes());
   }

@@ -187,7 +187,8 @@ Call<v1::Effect> PlanDeletion(const RouteDirectory& routes, v1::DeleteRouteReque
   int64_t lag = 0;
   bool is_lag_known = true;
   if (plan->is_preview()) {
-    for (const auto& each : co_await route::MeasureProgress(routes.peers(), route)) {
+    for (const auto awaited = co_await route::MeasureProgress(routes.peers(), route);
+         const auto& each : awaited) {
       lag += std::max<int64_t>(each.lag.records, 0);
       is_lag_known = is_lag_known && each.lag.is_known();
     }

@@ -89,7 +89,9 @@ host::Task<Result<void>> RangeScrub::Run() {
   std::string suspect;
   int attempts = 0;
   std::vector<Error> undecided;
-  for (Offset failed_at = position_; auto failure = co_await Walk();) {
+  for (Offset failed_at = position_;;) {
+    auto failure = co_await Walk();
+    if (!failure) break;
     if (std::exchange(failed_at, position_) != position_) attempts = 0;
     const std::string key = KeyOf(keys_, failure->entry);
     failure->error = co_await DiagnoseRead(parts_.scope.store(), key, failure->error);

@@ -58,7 +58,7 @@ host::Task<Result<void>> Sweeper::Sweep(TaskScope& scope, SweepRound round) {
   }
   std::vector<host::Task<Result<void>>> workers;
   while (workers.size() < kConcurrentPartitions) workers.push_back(SweepPartitions(pass));
-  for (Result<void>& swept : co_await host::All(std::move(workers))) {
+  for (auto awaited = co_await host::All(std::move(workers)); auto& swept : awaited) {
     if (result) result = std::move(swept);
   }
   co_await pass.queue.Flush();
