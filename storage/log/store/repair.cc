@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/log/store/repair.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <functional>
@@ -25,7 +27,6 @@
 #include "storage/log/log.h"
 #include "storage/log/segment.h"
 #include "storage/log/segment_scan.h"
-#include "storage/log/store/outdated_identifiers.h"
 #include "storage/log/store/replacer.h"
 #include "storage/log/store/segment_rewrite.h"
 #include "storage/log/store/segments.h"
@@ -97,12 +98,10 @@ host::Task<Result<void>> Repair::RepairSegment(SegmentPointer segment) {
     // Another replica's batches are better evidence than the segment's own bytes.
     const bool has_no_source =
         !log_->options.has_other_replicas || surveyed.error().kind == Error::Kind::kCorrupt;
-    if (!has_no_source || log_->turns.IsOver() || !log_->segments.Contains(segment)) {
+    if (!has_no_source || !co_await parts_.scrub->ReplaceOutdatedIdentifiers(segment)) {
       co_return surveyed;
     }
-    const auto dropped =
-        co_await DropOutdatedIdentifiers(log_, parts_.files, parts_.recovery_point, segment);
-    co_return dropped.value_or(false) ? Result<void>() : surveyed;
+    LOG(WARNING) << log_->RecordsPath(segment->base()) << " had identifiers that were not its own";
   }
   if (log_->damages.Find(segment->base(), segment->end()) == nullptr) co_return Result<void>();
   if (PLANTED_BUG("log: damage is forgotten, not mended")) {

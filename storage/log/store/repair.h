@@ -21,6 +21,7 @@
 #include "storage/log/store/log_state.h"
 #include "storage/log/store/recovery_point.h"
 #include "storage/log/store/replacer.h"
+#include "storage/log/store/scrub.h"
 #include "storage/log/store/segment_files.h"
 
 namespace weir::log {
@@ -34,6 +35,7 @@ class Repair {
     RecoveryPoint* recovery_point;
     Appender* appender;
     Replacer* replacer;
+    Scrub* scrub;
   };
 
   explicit Repair(const Parts& parts) : parts_(parts), log_(parts.log) {}

@@ -16,7 +16,9 @@
 #include "storage/log/damage.h"
 #include "storage/log/damages.h"
 #include "storage/log/files.h"
+#include "storage/log/format/identifier.h"
 #include "storage/log/format/names.h"
+#include "storage/log/identifier_reader.h"
 #include "storage/log/log.h"
 #include "storage/log/segment.h"
 #include "storage/log/segment_scan.h"
@@ -59,37 +61,54 @@ host::Task<Result<Scrubbed>> Scrub::Run(Offset from, size_t max_bytes) {
     co_return co_await Run(from, max_bytes);
   }
   for (const Damage& damage : corrupt.all()) log_->Report(damage);
-  if (lacks_identifiers && end == segment->end() && !log_->segments.IsActive(segment) &&
-      !std::exchange(is_rewriting_, true)) {
-    const auto rewritten = co_await RewriteIdentifiers(segment);
-    is_rewriting_ = false;
-    // The next round tries again.
-    if (!rewritten) VLOG(1) << scan.path() << " gets no identifiers: " << rewritten.error();
-    if (rewritten) scrubbed.bytes += segment->bytes();
+  if (lacks_identifiers && end == segment->end() &&
+      co_await RewriteIdentifiers(segment, Stored::kKeep)) {
+    scrubbed.bytes += segment->bytes();
   }
   co_return scrubbed;
 }
 
-host::Task<Result<void>> Scrub::RewriteIdentifiers(SegmentPointer segment) {
+host::Task<bool> Scrub::ReplaceOutdatedIdentifiers(SegmentPointer segment) {
+  if (!log_->may_have_gaps || log_->turns.IsOver()) co_return false;
+  auto scan = co_await files_->Scan(segment, {});
+  if (!scan) co_return false;
+  const auto end = co_await scan->identifiers().FindEnd(segment->bytes());
+  if (!end || end->position == 0 || end->position == segment->bytes()) co_return false;
+  co_return co_await RewriteIdentifiers(segment, Stored::kIgnore);
+}
+
+host::Task<bool> Scrub::RewriteIdentifiers(SegmentPointer segment, Stored stored) {
+  if (log_->segments.IsActive(segment) || std::exchange(is_rewriting_, true)) co_return false;
   const Offset base = segment->base();
+  const IdentifierCodec codec(log_->folder, base);
   const std::string fresh =
       log_->Path(FileName{base, FileKind::kIdentifiers, FileStage::kCleaned}.ToString());
-  CO_ASSIGN_OR_RETURN(SegmentScan scan,
-                      co_await files_->Scan(segment, {.cache = PageCache::kBypass}));
-  auto done = co_await WriteIdentifiers(&log_->host.disk, &scan, fresh, {log_->folder, base});
+  auto scan = co_await files_->Scan(segment, {.cache = PageCache::kBypass});
+  if (scan && stored == Stored::kIgnore) scan->identifiers() = IdentifierReader(codec);
+  const auto check = [&](const ScannedBatch& batch) -> Result<void> {
+    if (batch.is_intact() || stored == Stored::kKeep) return {};
+    return std::unexpected(ErrorOf(scan->DamageOf(batch)));
+  };
+  Result<void> done;
+  if (!scan) done = std::unexpected(scan.error());
+  if (done) done = co_await WriteIdentifiers(&log_->host.disk, &*scan, fresh, codec, check);
   co_await log_->turns.BeforeArranging();
   if (done && (log_->turns.IsOver() || !log_->segments.Contains(segment))) done = log_->Changed();
-  if (!done) {
+  if (done) {
+    Turns::Busy busy(log_->turns, Work::kArrange);
+    done = co_await RenamePath(log_->host.disk, fresh, log_->Path(IdentifiersName(base)));
+    files_->Forget(segment);
+    log_->segments.Rewritten();
+    if (done && stored == Stored::kIgnore) log_->damages.Remove(base, segment->end());
+    busy.End();
+    recovery_point_->Start();
+  } else {
+    // The next round tries again.
+    VLOG(1) << fresh << " is given up: " << done.error();
     std::ignore = co_await RemovePath(log_->host.disk, fresh);
-    co_return done;
   }
-  Turns::Busy busy(log_->turns, Work::kArrange);
-  done = co_await RenamePath(log_->host.disk, fresh, log_->Path(IdentifiersName(base)));
-  files_->Forget(segment);
-  log_->segments.Rewritten();
-  busy.End();
-  recovery_point_->Start();
-  co_return done;
+  is_rewriting_ = false;
+  co_return done.has_value();
 }
 
 }  // namespace weir::log

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Verifies a log below its recovery point, against the disk itself. It also gives identifiers to
-// the closed segments that lack some.
+// the closed segments that lack some, or that have those from before a compaction.
 #pragma once
 
 #include <cstddef>
@@ -25,9 +25,16 @@ class Scrub {
 
   // As Log::Scrub.
   host::Task<Result<Scrubbed>> Run(Offset from, size_t max_bytes);
+  // A lost write can leave a segment with the identifiers from before its compaction, by which all
+  // of its batches look corrupt. This replaces them if they do not end where the segment does, and
+  // all of it is intact without them.
+  host::Task<bool> ReplaceOutdatedIdentifiers(SegmentPointer segment);
 
  private:
-  host::Task<Result<void>> RewriteIdentifiers(SegmentPointer segment);
+  enum class Stored : uint8_t { kKeep, kIgnore };
+
+  // Returns whether it has succeeded.
+  host::Task<bool> RewriteIdentifiers(SegmentPointer segment, Stored stored);
 
   LogState* log_;
   SegmentFiles* files_;

@@ -41,7 +41,7 @@ Store::Store(host::Host host, std::string folder, LogOptions options, LogEvents*
       times_(log_, files_),
       scrub_(&log_, &files_, &recovery_point_),
       replacer_(log_, files_, recovery_point_, retired_),
-      repair_({&log_, &files_, &recovery_point_, &appender_, &replacer_}),
+      repair_({&log_, &files_, &recovery_point_, &appender_, &replacer_, &scrub_}),
       cutter_(log_, files_, syncer_, recovery_point_, appender_),
       prepender_({log_, files_, recovery_point_, appender_, deleter_, reader_, retired_}) {
   log_.give_up = [this] {
