@@ -140,7 +140,6 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
   if (in.index_budget) store->ShareIndexBudget(in.index_budget);
   Result<void> done;
   if (in.journal != nullptr) done = co_await store->Join(in, std::move(copies));
-  if (done) done = co_await store->AddPlaceholders();
   if (done) done = co_await store->CheckpointClosedSegments();
   if (!done) {
     store->Abandon();

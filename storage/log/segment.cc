@@ -143,7 +143,13 @@ void AddToFold(const ScannedBatch& batch, uint64_t interval, WallTime latest, Se
                Indexes& indexes) {
   if (batch.is_intact()) return fold.Add(batch.header, interval, &indexes);
   fold.end = std::max(fold.end, batch.identifier.base);
-  AssumeTimestamp(fold, batch.identifier.end, latest);
+  // A timestamp that is too low would outlast the repair: retention would delete the batches early,
+  // and a search miss them.
+  if (latest > fold.largest && fold.end < batch.identifier.end &&
+      fold.end - fold.base <= INT32_MAX) {
+    fold.largest = latest;
+    fold.largest_at = fold.end;
+  }
   fold.end = batch.identifier.end;
   fold.bytes += batch.identifier.size;
   fold.bytes_since_entry += batch.identifier.size;
@@ -156,10 +162,14 @@ void AddToProducers(const ScannedBatch& batch, Offset start, ProducerSnapshot& p
   if (range.base < range.end) producers.transactions.Miss(range.base);
 }
 
-void AssumeTimestamp(SegmentFold& fold, Offset to, WallTime latest) {
-  if (latest <= fold.largest || fold.end >= to || fold.end - fold.base > INT32_MAX) return;
-  fold.largest = latest;
-  fold.largest_at = fold.end;
+SegmentPointer Placeholder(Offset from, Offset to, WallTime now) {
+  auto placeholder = std::make_shared<Segment>(from);
+  placeholder->created = placeholder->file.written_at = now;
+  // The true size is unknown, but the file lacks at least one header.
+  const Identifier lost{.base = from, .end = to, .size = records::kHeaderBytes};
+  AddToFold({.identifier = lost, .fault = "missing"}, 0, now, placeholder->file.fold,
+            *placeholder->indexes);
+  return placeholder;
 }
 
 void SetChecksums(const Indexes& indexes, Checkpoint::File* file) {

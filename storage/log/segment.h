@@ -43,6 +43,9 @@ struct Segment {
 
 using SegmentPointer = std::shared_ptr<Segment>;
 
+// Stands for lost offsets that no file covers. It counts as cut short, and is repaired like that.
+SegmentPointer Placeholder(Offset from, Offset to, WallTime now);
+
 // Writes the first entries of the indexes, as many as `file.fold` says, and puts their checksums
 // into `file`. Unsynced: the checkpoint tells whether they came through. `saved` is what an earlier
 // call has written. As far as the indexes still begin with that, it is not written again.
@@ -85,9 +88,5 @@ void AddToFold(const ScannedBatch& batch, uint64_t interval, WallTime latest, Se
                Indexes& indexes);
 // Applies the batch to the producer state of a log that begins at `start`, or notes that it lacks.
 void AddToProducers(const ScannedBatch& batch, Offset start, ProducerSnapshot& producers);
-
-// Takes the corrupt batches from the fold's end to `to` for as recent as `latest`. A timestamp that
-// is too low would outlast their repair: retention would delete them early, and a search miss them.
-void AssumeTimestamp(SegmentFold& fold, Offset to, WallTime latest);
 
 }  // namespace weir::log

@@ -199,6 +199,33 @@ TEST(CacheLog, EndsAtAHoleThatAPowerFailureMayHaveLeft) {
   EXPECT_EQ(t.Reads(), "..---");
 }
 
+TEST(CacheLog, ForgetsCorruptionInWhatAPowerFailureHasTaken) {
+  Replica t(EvenHistory(8), {.flush = false}, Flush::kJournal);
+  t.Open();
+  const auto append = [&](size_t from, size_t to) {
+    for (size_t i = from; i < to; ++i) {
+      ASSERT_TRUE(t.log->AppendAsFollower(Bytes::FromString(t.history[i]), LeaderEpoch(9)));
+    }
+    t.world.RunAll();
+  };
+  append(0, 2);
+  t.StopBy(Stop::kClean);
+  Files synced = t.files();
+  t.Open();
+  append(2, 8);
+  t.Flip(5);
+  ASSERT_FALSE(t.Read(5, 6));
+  // A repair saves what is corrupt.
+  EXPECT_FALSE(t.RepairFromAny({}));
+  synced[PathOf(kCheckpointName)] = t.files().at(PathOf(kCheckpointName));
+  t.StopBy(Stop::kPowerFailure);
+  t.Load(synced);
+  ASSERT_TRUE(t.OpenAfter(Stop::kPowerFailure));
+  EXPECT_TRUE(t.log->damages().empty());
+  append(2, 8);
+  EXPECT_EQ(t.Reads(), t.intact());
+}
+
 TEST(Recovery, StillReportsARangeAfterAnAppendAndAnotherCrash) {
   Replica t(SizedHistory("sLss"), {}, Flush::kJournal);
   t.Fill(3);

@@ -146,9 +146,12 @@ host::Task<Result<void>> RecoveryPoint::Roll(Folds folds) {
 }
 
 host::Task<Result<void>> RecoveryPoint::CatchUp() {
+  // What a power failure has taken from the end is fetched again, and needs no repair.
+  log_.damages.Remove(log_.ends.end, Offset::Max());
+  const bool has_grown = log_.segments.AddPlaceholders(log_.damages, log_.host.clock.WallNow());
   const bool lags =
       checkpoint_ && log_.segments.size() > 1 && checkpoint_->end < log_.segments.back()->base();
-  if (!lags && log_.end_doubt != EndDoubt::kMayLack) co_return Result<void>();
+  if (!lags && !has_grown && log_.end_doubt != EndDoubt::kMayLack) co_return Result<void>();
   auto sealed = co_await Seal(log_.folds, true);
   // A log on a full disk must open, so that retention can free space.
   if (!sealed && sealed.error().kind == Error::Kind::kFull) co_return Result<void>();

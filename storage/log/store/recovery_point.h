@@ -52,7 +52,8 @@ class RecoveryPoint {
   host::Task<Result<void>> Roll(Folds folds);
   // Seals a log that was opened with closed segments above its recovery point. Recovery has dropped
   // their snapshots, so deleting such a segment would lose the state of its producers. It also
-  // saves that the log may lack its end, which the next recovery could not find out again.
+  // saves the placeholders of lost segments, and that the log may lack its end, which the next
+  // recovery could not find out again.
   host::Task<Result<void>> CatchUp();
 
   // Writes the snapshot and the transaction indexes that recovery had to do without, in a log that

@@ -98,6 +98,22 @@ void Segments::AddClosed(SegmentPointer closed) {
   ++seen_.layout;
 }
 
+bool Segments::AddPlaceholders(const Damages& damages, WallTime now) {
+  const size_t before = size();
+  for (const Damage& damage : damages.all()) {
+    for (Offset from = damage.from; from < damage.to;) {
+      const SegmentPointer next = After(from);
+      const Offset to = next ? std::min(damage.to, next->base()) : damage.to;
+      if (!empty() && Of(from)->base() <= from) {
+        from = std::max({from, Of(from)->end(), Of(from)->base() + 1});
+      }
+      if (from < to) AddClosed(Placeholder(from, to, now));
+      from = to;
+    }
+  }
+  return size() > before;
+}
+
 void Segments::LastWasCut(SegmentPointer part) {
   all_.back() = std::move(part);
   has_active_ = true;

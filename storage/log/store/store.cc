@@ -11,7 +11,6 @@
 #include "storage/log/admission.h"
 #include "storage/log/store/aborted_search.h"
 #include "storage/log/store/journal_replay.h"
-#include "storage/log/store/placeholders.h"
 #include "storage/log/store/substitutes.h"
 
 namespace weir::log {
@@ -54,10 +53,6 @@ host::Task<Result<void>> Store::Join(InDirectory journal, JournalCopies copies) 
   repair_.UseJournal(journal);
   JournalReplay replay(log_, syncer_, recovery_point_, appender_, std::move(copies));
   co_return co_await replay.Run(journal);
-}
-
-host::Task<Result<void>> Store::AddPlaceholders() {
-  return log::AddPlaceholders(&log_, &recovery_point_, &appender_);
 }
 
 Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin,

@@ -52,8 +52,6 @@ class Store {
   // Once, before anything is appended: puts what the journal has back into the files, and tells it
   // from now on what is appended.
   host::Task<Result<void>> Join(InDirectory journal, JournalCopies copies);
-  // Once, after that: see placeholders.h.
-  host::Task<Result<void>> AddPlaceholders();
   // Once, after that: see RecoveryPoint.
   host::Task<Result<void>> CheckpointClosedSegments() { return recovery_point_.CatchUp(); }
 
