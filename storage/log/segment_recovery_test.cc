@@ -411,6 +411,57 @@ TEST(MissingSegment, KeepsTheEpochsThatTheJournalNames) {
   t.ExpectHeals();
 }
 
+// The journal names only the last batch, so nothing says how large the others were.
+void LoseDirectory(Replica& t) {
+  t.Fill(t.history.size() - 1);
+  t.StopBy(Stop::kClean);
+  t.FillAndStop(Stop::kKill);
+  for (const auto& [path, bytes] : t.files()) {
+    if (path.starts_with(PathOf(""))) t.Remove(path);
+  }
+  ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+  ASSERT_EQ(t.Reads(), std::string(t.history.size() - 1, 'x') + ".");
+}
+
+TEST(MissingDirectory, IsRepairedIntoSegmentsOfTheUsualSize) {
+  Replica t(EvenHistory(19), SmallSegments(), Flush::kJournal);
+  ASSERT_NO_FATAL_FAILURE(LoseDirectory(t));
+  t.ExpectHeals();
+  EXPECT_EQ(t.log->ClosedSegments().size(), 5U);
+  for (const ClosedSegment& segment : t.log->ClosedSegments()) EXPECT_LE(segment.bytes, 400U);
+  EXPECT_FALSE(t.log->may_have_gaps());
+}
+
+TEST(MissingDirectory, IsRepairedIfItsOffsetsExceedThoseOfOneSegment) {
+  constexpr int64_t kStart = 10'000'000'000;
+  History history;
+  for (int i = 0; i < 6; ++i) history.push_back(BatchAt(kStart + i, 2, "value"));
+  Replica t(history, {}, Flush::kJournal);
+  Replica peer(history);
+  peer.Fill();
+  ASSERT_NO_FATAL_FAILURE(LoseDirectory(t));
+  ASSERT_TRUE(t.DeleteBefore(kStart));
+  const auto repaired = t.RepairFrom(peer);
+  ASSERT_TRUE(repaired) << repaired.error();
+  t.ExpectHeals();
+}
+
+TEST(MissingDirectory, KeepsReportingWhatAnInterruptedRepairHasNotFetched) {
+  Replica t(EvenHistory(12), SmallSegments(), Flush::kJournal);
+  Replica peer(t.history);
+  peer.Fill();
+  ASSERT_NO_FATAL_FAILURE(LoseDirectory(t));
+  EXPECT_FALSE(t.Repair([&](Offset from, Offset to) -> Result<Bytes> {
+    if (from >= Offset(6)) return Fail(Error::Kind::kUnavailable, "the peer has stopped");
+    return peer.Read(from.value(), to.value(), 100);
+  }));
+  EXPECT_EQ(t.Reads(), "......xxxxx.");
+  t.Crash();
+  t.Open();
+  EXPECT_EQ(t.Reports(), "......xxxxx.");
+  t.ExpectHeals();
+}
+
 TEST(ShortSegment, IsRepairedTogetherWithTheLostBatchesThatOnlyTheJournalNames) {
   Replica t(SizedHistory("sLLs"), {}, Flush::kJournal);
   t.FillAndStop(Stop::kKill);

@@ -43,7 +43,9 @@ host::Task<Result<void>> Repair::Run(BatchSource source) {
   co_await SearchJournal();
   co_await parts_.recovery_point->Refresh();
   Result<void> outcome;
-  for (const SegmentPointer& segment : std::vector(log_->segments.all())) {
+  // Repairing a placeholder can add another one behind it.
+  for (Offset base(-1); const SegmentPointer segment = log_->segments.After(base);) {
+    base = segment->base();
     if (log_->damages.Find(segment->base(), segment->end()) == nullptr) continue;
     auto repaired = co_await RepairSegment(segment);
     if (outcome) outcome = std::move(repaired);

@@ -70,7 +70,8 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   auto found = FindReplaceable(bases, fresh);
   if (!found) co_return std::unexpected(found.error());
   const Offset base = bases.front();
-  const Offset end = log_.segments.all()[*found + bases.size() - 1]->end();
+  const Offset end =
+      fresh.rest ? fresh.rest->base() : log_.segments.all()[*found + bases.size() - 1]->end();
   std::vector<Offset> aborts;
   auto segment = co_await ReadFresh(fresh, base, end, &aborts);
   if (!segment) co_return std::unexpected(segment.error());
@@ -92,6 +93,7 @@ host::Task<Result<void>> Replacer::Swap(std::vector<Offset> bases, Replacement f
   done = co_await recovery_point_.Write(std::move(after), RecoveryPoint::Names::kSynced);
   if (!done) co_return done;
   log_.segments.Replace(*found, count, *segment);
+  if (fresh.rest) log_.segments.AddClosed(fresh.rest);
   log_.recent.DropBelow(end);
   files_.Forget();
   files_.CountClosed(*segment);
@@ -102,7 +104,7 @@ host::Task<Result<void>> Replacer::TakePlaceAndReindex(std::vector<Offset> bases
                                                        SegmentPointer segment, Replacement fresh,
                                                        std::vector<Offset> aborts) {
   if (!log_.folds.transactions.has_any()) {
-    co_return co_await TakePlace(std::move(bases), segment, fresh.path);
+    co_return co_await TakePlace(std::move(bases), segment, fresh);
   }
   TransactionIndexes& indexes = log_.transaction_indexes;
   auto entries = co_await indexes.BeginReplace(segment->base(), segment->end());
@@ -122,18 +124,18 @@ host::Task<Result<void>> Replacer::TakePlaceAndReindex(std::vector<Offset> bases
     stale_end = Offset::Max();
   }
   auto done = co_await recovery_point_.DropSnapshots(Offset(0), stale_end);
-  if (done) done = co_await TakePlace(std::move(bases), segment, fresh.path);
+  if (done) done = co_await TakePlace(std::move(bases), segment, fresh);
   if (!done) co_return done;
   co_return co_await indexes.FinishReplace(segment->base(), segment->end(), std::move(*entries));
 }
 
 // Step by step, on the disk alone.
 host::Task<Result<void>> Replacer::TakePlace(std::vector<Offset> bases, SegmentPointer segment,
-                                             std::string path) {
+                                             Replacement fresh) {
   host::Disk& disk = log_.host.disk;
   const Offset base = segment->base();
   std::string swap = log_.Path(FileName{base, FileKind::kRecords, FileStage::kSwap}.ToString());
-  auto done = co_await RenamePath(disk, path, swap);
+  auto done = co_await RenamePath(disk, fresh.path, swap);
   if (done) done = co_await SyncFolderNames(disk, log_.folder);
   if (!done) co_return done;
   SetChecksums(*segment->indexes, &segment->file);
@@ -143,6 +145,7 @@ host::Task<Result<void>> Replacer::TakePlace(std::vector<Offset> bases, SegmentP
   });
   segment->file.is_swap = true;
   after.files.push_back(segment->file);
+  if (fresh.rest) after.files.push_back(fresh.rest->file);
   std::ranges::sort(after.files, {}, [](const Checkpoint::File& file) { return file.fold.base; });
   done = co_await recovery_point_.Write(std::move(after), RecoveryPoint::Names::kSynced);
   if (!done) co_return done;
@@ -196,7 +199,7 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
     CO_RETURN_IF_ERROR(co_await RemovePath(log_.host.disk, identifiers));
     co_return std::unexpected(identified.error());
   }
-  log_.may_have_gaps |= fold.end < end;
+  log_.may_have_gaps |= std::max(fold.end, log_.ends.start) < end;
   fold.Finish(*segment->indexes);
   // It stands for all that it replaces.
   fold.end = end;

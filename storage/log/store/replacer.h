@@ -22,6 +22,8 @@ struct Replacement {
   SegmentPointer repaired = nullptr;
   std::vector<Identifier> lost = {};
   std::vector<LeaderEpochs::Run> epochs = {};
+  // The file ends before the segment did, and this placeholder stands for the remaining offsets.
+  SegmentPointer rest = nullptr;
   // It may have transactional records that this log has never folded.
   bool has_new_transactions = false;
 };
@@ -42,7 +44,7 @@ class Replacer {
   host::Task<Result<void>> Swap(std::vector<Offset> bases, Replacement fresh, bool* has_begun);
   Result<size_t> FindReplaceable(const std::vector<Offset>& bases, const Replacement& fresh) const;
   host::Task<Result<void>> TakePlace(std::vector<Offset> bases, SegmentPointer segment,
-                                     std::string path);
+                                     Replacement fresh);
   // Also writes its identifiers. Adds the offsets of its abort markers to `aborts`.
   host::Task<Result<SegmentPointer>> ReadFresh(Replacement fresh, Offset base, Offset end,
                                                std::vector<Offset>* aborts);

@@ -20,6 +20,7 @@
 #include "storage/log/format/epoch_checkpoint.h"
 #include "storage/log/format/identifier.h"
 #include "storage/log/log.h"
+#include "storage/log/segment.h"
 #include "storage/log/segment_scan.h"
 #include "storage/log/store/log_state.h"
 #include "storage/log/store/replacer.h"
@@ -40,6 +41,10 @@ class SegmentRewrite {
 
  private:
   uint64_t size() const { return written_bytes_ + buffer_.size(); }
+  bool HasRoomFor(const records::BatchHeader& header) const {
+    return header.last_offset() - scan_->base() <= INT32_MAX &&
+           (size() == 0 || size() + header.size() <= log_->options.roll.bytes);
+  }
   void Append(const records::BatchHeader& header, std::string_view batch);
   host::Task<Result<void>> Replace(Identifier corrupt);
   host::Task<Result<void>> KeepCorrupt(Identifier corrupt);
@@ -62,6 +67,8 @@ class SegmentRewrite {
   Offset next_;
   // The last batch in the new file ends here.
   Offset appended_end_;
+  // The rest of the segment is lost, and its size unknown. It may have been a whole log.
+  bool is_in_placeholder_ = false;
   uint64_t corrupt_bytes_ = 0;
   uint64_t fetched_bytes_ = 0;
 };
@@ -100,8 +107,14 @@ void SegmentRewrite::Append(const records::BatchHeader& header, std::string_view
 
 host::Task<Result<void>> SegmentRewrite::Replace(Identifier corrupt) {
   next_ = std::max({next_, corrupt.base, std::min(start_, corrupt.end)});
+  is_in_placeholder_ = corrupt.size == records::kHeaderBytes && corrupt.end == scan_->end().offset;
   CO_RETURN_IF_ERROR(co_await FetchUpTo(corrupt.end));
   if (next_ >= corrupt.end) co_return Result<void>();
+  if (is_in_placeholder_) {
+    if (appended_end_ <= scan_->base()) co_return Fail(Error::Kind::kUnavailable, "no batch came");
+    fresh_.rest = Placeholder(appended_end_, corrupt.end, log_->host.clock.WallNow());
+    co_return Result<void>();
+  }
   // A range without identifiers may hide the last intact copy of a batch. Without gaps, that
   // follows the fetched batches in both files, so the scan goes on there.
   const bool is_partly_fetched =
@@ -150,6 +163,10 @@ host::Task<Result<void>> SegmentRewrite::Fetch(Offset from, Offset to) {
   records::BatchRun run(batches, records::BatchRun::Check::kHeaders);
   while (const auto batch = run.Next().value_or(std::nullopt)) {
     const records::BatchHeader& header = batch->header;
+    if (is_in_placeholder_ && !HasRoomFor(header)) {
+      next_ = appended_end_ = header.base_offset;
+      co_return Fail(Error::Kind::kFull, "the segment is full");
+    }
     fresh_.has_new_transactions |=
         header.is_transactional() && !header.is_control() && header.count > 0;
     Append(header, batch->bytes.view());
