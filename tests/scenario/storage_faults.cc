@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/scenario/storage_faults.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
@@ -17,6 +19,7 @@ namespace weir::scenario {
 namespace {
 
 constexpr int kFilesMax = 3;
+constexpr double kLostDirectoryShare = 0.1;
 // So many bytes around a corruption tell it from whatever is written there later.
 constexpr size_t kMarginBytes = 64;
 
@@ -77,6 +80,16 @@ void StorageFaults::CorruptCrashed(const std::string& node, sim::Chance& chance)
     Note(id, disk, *corruption, known->epoch);
     process.disk(disk).PutBack(files);
   }
+  if (!chance.Happens(kLostDirectoryShare)) return;
+  std::vector<std::string> paths = Targets(id, files.Files());
+  std::erase_if(paths, [](const std::string& path) { return !sim::IsSegment(path); });
+  if (paths.empty()) return;
+  const std::string& segment = paths[chance.Below(paths.size())];
+  const std::string directory = segment.substr(0, segment.rfind('/'));
+  CHECK(files.Remove(directory));
+  Note(id, disk, {.kind = sim::CorruptionKind::kMissingFile, .path = directory + "/"},
+       known->epoch);
+  process.disk(disk).PutBack(files);
 }
 
 void StorageFaults::CorruptRunning(const std::string& node, sim::Chance& chance) {

@@ -33,8 +33,8 @@ class StorageFaults {
 
   // What the node writes from now on counts as its last writes, which may be lost.
   void Remember(const std::string& node);
-  // Up to three files of a node that is down. The rest of its page cache reaches the disk first,
-  // because corruption would stay hidden behind it.
+  // Up to three files of a node that is down, and sometimes a partition's whole directory. The rest
+  // of its page cache reaches the disk first, because corruption would stay hidden behind it.
   void CorruptCrashed(const std::string& node, sim::Chance& chance);
   // One segment of a node that may be running.
   void CorruptRunning(const std::string& node, sim::Chance& chance);
