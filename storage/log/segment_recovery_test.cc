@@ -446,6 +446,15 @@ TEST(MissingDirectory, IsRepairedIfItsOffsetsExceedThoseOfOneSegment) {
   t.ExpectHeals();
 }
 
+TEST(MissingDirectory, IsStillReportedIfTheNewCheckpointIsLostToo) {
+  Replica t(EvenHistory(6), {}, Flush::kJournal);
+  ASSERT_NO_FATAL_FAILURE(LoseDirectory(t));
+  t.StopBy(Stop::kClean);
+  t.Remove(PathOf(kCheckpointName));
+  t.Open();
+  EXPECT_EQ(t.Reports(), "xxxxx.");
+}
+
 TEST(MissingDirectory, KeepsReportingWhatAnInterruptedRepairHasNotFetched) {
   Replica t(EvenHistory(12), SmallSegments(), Flush::kJournal);
   Replica peer(t.history);

@@ -148,14 +148,24 @@ host::Task<Result<void>> RecoveryPoint::Roll(Folds folds) {
 host::Task<Result<void>> RecoveryPoint::CatchUp() {
   // What a power failure has taken from the end is fetched again, and needs no repair.
   log_.damages.Remove(log_.ends.end, Offset::Max());
-  const bool has_grown = log_.segments.AddPlaceholders(log_.damages, log_.host.clock.WallNow());
+  const auto placeholders = log_.segments.AddPlaceholders(log_.damages, log_.host.clock.WallNow());
   const bool lags =
       checkpoint_ && log_.segments.size() > 1 && checkpoint_->end < log_.segments.back()->base();
-  if (!lags && !has_grown && log_.end_doubt != EndDoubt::kMayLack) co_return Result<void>();
+  if (!lags && placeholders.empty() && log_.end_doubt != EndDoubt::kMayLack)
+    co_return Result<void>();
   auto sealed = co_await Seal(log_.folds, true);
+  for (const Offset base : placeholders) {
+    if (sealed) sealed = co_await CreatePlaceholderFile(base);
+  }
   // A log on a full disk must open, so that retention can free space.
   if (!sealed && sealed.error().kind == Error::Kind::kFull) co_return Result<void>();
   co_return sealed;
+}
+
+host::Task<Result<void>> RecoveryPoint::CreatePlaceholderFile(Offset base) {
+  host::Disk& disk = log_.host.disk;
+  CO_RETURN_IF_ERROR(co_await OpenFile(disk, log_.RecordsPath(base), host::OpenMode::kCreate));
+  co_return co_await SyncFolderNames(disk, log_.folder);
 }
 
 host::Task<Result<void>> RecoveryPoint::EnsureFolder() {

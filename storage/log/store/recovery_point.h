@@ -66,6 +66,9 @@ class RecoveryPoint {
   // Saves the known corruption and the doubt about the end, if they have changed, because recovery
   // would not find them out again. It takes the turn itself.
   host::Task<void> Refresh();
+  // It is the only trace of the lost offsets if the checkpoint is lost too. The checkpoint must
+  // list it already, because recovery rejects a file between the listed ones.
+  host::Task<Result<void>> CreatePlaceholderFile(Offset base);
   host::Task<Result<void>> EnsureFolder();
   host::Task<Result<void>> WriteEpochs(LeaderEpochs epochs);
   // Those that the file has, and there is no need to cut.

@@ -155,6 +155,7 @@ host::Task<Result<void>> Replacer::TakePlace(std::vector<Offset> bases, SegmentP
     if (!done) co_return done;
   }
   done = co_await FinishSwap(&log_, base);
+  if (done && fresh.rest) done = co_await recovery_point_.CreatePlaceholderFile(fresh.rest->base());
   // Until then the checksums say that the indexes are those of the old file.
   if (done) done = co_await SaveIndexes(disk, log_.folder, segment->indexes, &segment->file);
   co_return done;

@@ -98,8 +98,8 @@ void Segments::AddClosed(SegmentPointer closed) {
   ++seen_.layout;
 }
 
-bool Segments::AddPlaceholders(const Damages& damages, WallTime now) {
-  const size_t before = size();
+std::vector<Offset> Segments::AddPlaceholders(const Damages& damages, WallTime now) {
+  std::vector<Offset> added;
   for (const Damage& damage : damages.all()) {
     for (Offset from = damage.from; from < damage.to;) {
       const SegmentPointer next = After(from);
@@ -107,11 +107,11 @@ bool Segments::AddPlaceholders(const Damages& damages, WallTime now) {
       if (!empty() && Of(from)->base() <= from) {
         from = std::max({from, Of(from)->end(), Of(from)->base() + 1});
       }
-      if (from < to) AddClosed(Placeholder(from, to, now));
+      if (from < to) AddClosed(Placeholder(added.emplace_back(from), to, now));
       from = to;
     }
   }
-  return size() > before;
+  return added;
 }
 
 void Segments::LastWasCut(SegmentPointer part) {

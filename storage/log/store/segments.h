@@ -64,9 +64,9 @@ class Segments {
   void DropFront(size_t count);
   // It overlaps no other segment, and does not follow the active one.
   void AddClosed(SegmentPointer closed);
-  // Gives each corrupt offset a segment, into which it can be repaired. Returns whether any lacked
-  // one.
-  bool AddPlaceholders(const Damages& damages, WallTime now);
+  // Gives each corrupt offset a segment, into which it can be repaired. Returns the new ones'
+  // bases.
+  std::vector<Offset> AddPlaceholders(const Damages& damages, WallTime now);
   void DropLast() { all_.pop_back(); }
   // `part` is left of the last one, and is appended to.
   void LastWasCut(SegmentPointer part);
