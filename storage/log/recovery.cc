@@ -40,7 +40,9 @@ class Recovery {
   // Before records are read through; from the first time on until the log is recovered.
   host::Task<void> TakeTurn();
   host::Task<Result<void>> CheckTopic();
+  host::Task<Result<std::optional<LeaderEpochs>>> ReadEpochFile();
   host::Task<Result<void>> LoadEpochs();
+  host::Task<Result<void>> AddHiddenEpochs();
   host::Task<Result<void>> LoadProducers();
   std::vector<SegmentPointer> ListedSegments() const;
   host::Task<Result<void>> TakeSegments();
@@ -82,6 +84,8 @@ class Recovery {
   // from their snapshot on.
   bool refolds_epochs_ = false;
   Offset producers_from_;
+  // Corrupt ranges whose leader epochs the scan has not found.
+  Damages unidentified_;
 };
 
 host::Task<Result<Recovered>> Recovery::Run(std::string path) {
@@ -116,6 +120,7 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   if (done) done = co_await LoadEpochs();
   if (done) done = co_await LoadProducers();
   if (done) done = co_await TakeSegments();
+  if (done) done = co_await AddHiddenEpochs();
   // No scan comes across records that are missing between two files.
   for (const Damage& damage : found_.damages.all()) {
     if (damage.from >= producers_from_) found_.writers.transactions.Miss(damage.from);
@@ -152,6 +157,28 @@ host::Task<Result<void>> Recovery::CheckTopic() {
                     options_.topic->ToString());
 }
 
+host::Task<Result<std::optional<LeaderEpochs>>> Recovery::ReadEpochFile() {
+  if (!folder_.has_epochs) co_return std::optional<LeaderEpochs>();
+  CO_ASSIGN_OR_RETURN(const Bytes bytes,
+                      co_await ReadWholeFile(disk_, folder_.Path(kEpochCheckpointName)));
+  co_return DecodeEpochCheckpoint(bytes.view());
+}
+
+// Kafka's file has no checksum, so it only fills the ranges of which nothing else is known. It is
+// written before a segment is closed.
+host::Task<Result<void>> Recovery::AddHiddenEpochs() {
+  if (unidentified_.empty()) co_return Result<void>();
+  CO_ASSIGN_OR_RETURN(const auto saved, co_await ReadEpochFile());
+  if (!saved) co_return Result<void>();
+  std::vector<LeaderEpochs::Run> hidden = saved->runs();
+  std::erase_if(hidden, [&](const LeaderEpochs::Run& run) {
+    const Damage* range = unidentified_.Find(run.start, run.start + 1);
+    return range == nullptr || run.epoch > found_.epochs.EpochAt(range->to);
+  });
+  found_.epochs = WithRuns(found_.epochs, std::move(hidden));
+  co_return Result<void>();
+}
+
 host::Task<Result<void>> Recovery::LoadEpochs() {
   if (facts()) {
     found_.saved_epochs = found_.epochs = facts()->epochs;
@@ -161,12 +188,7 @@ host::Task<Result<void>> Recovery::LoadEpochs() {
   refolds_epochs_ = true;
   // Without a recovery point all is scanned anyway.
   if (!folder_.checkpoint) co_return Result<void>();
-  std::optional<LeaderEpochs> saved;
-  if (folder_.has_epochs) {
-    auto bytes = co_await ReadWholeFile(disk_, folder_.Path(kEpochCheckpointName));
-    if (!bytes) co_return std::unexpected(bytes.error());
-    saved = DecodeEpochCheckpoint(bytes->view());
-  }
+  CO_ASSIGN_OR_RETURN(std::optional<LeaderEpochs> saved, co_await ReadEpochFile());
   if (!saved && !folder_.checkpoint->files.empty()) {
     LOG(WARNING) << folder_.Path(kEpochCheckpointName)
                  << " is missing or damaged; making it from the records";
@@ -273,6 +295,7 @@ void Recovery::AddDamage(Damage damage) {
 }
 
 void Recovery::AddEpoch(const Identifier& batch) {
+  if (batch.epoch == kNoLeaderEpoch) unidentified_.Add({.from = batch.base, .to = batch.end});
   // An epoch that begins here was of a log that is empty, or that was cut.
   found_.epochs.TruncateTo(batch.base);
   if (batch.epoch >= found_.epochs.latest().value_or(LeaderEpoch(0))) {
@@ -311,6 +334,7 @@ Result<void> Recovery::TakeGap(Offset base) {
   }
   if (base > found_.end && !may_have_gaps()) {
     AddDamage({RecordsPath(base), 0, found_.end, base, "the records before it are missing"});
+    unidentified_.Add({.from = found_.end, .to = base});
     AddToProducers({.identifier = {found_.end, base}, .fault = "missing"}, found_.start,
                    found_.writers);
   } else {

@@ -179,7 +179,8 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
         batch->fault = "it is not the batch that the journal has";
       }
     }
-    const RecoveryDecision decision = Decide(EvidenceOf(*batch, copy));
+    const BatchEvidence evidence = EvidenceOf(*batch, copy);
+    const RecoveryDecision decision = Decide(evidence);
     if (decision == RecoveryDecision::kEndLog || decision == RecoveryDecision::kRestore) {
       // A bad sector may hold acknowledged records, and a write to part of it fails the directory.
       CO_RETURN_IF_ERROR(scan->records().status());
@@ -192,7 +193,8 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
     if (decision == RecoveryDecision::kEndLog) {
       LOG(WARNING) << path_ << " is cut at position " << segment_->bytes() << " of " << file_bytes_
                    << ": " << batch->fault;
-      const bool lacks_evidence = LacksEvidence(*batch);
+      const bool lacks_evidence =
+          evidence.lacks_evidence || (evidence.was_durable && evidence.hides_epochs);
       recovered_.end_doubt = lacks_evidence ? EndDoubt::kMayLack : EndDoubt::kUnverified;
       const bool lacks_identifiers = recovery_.options->flush && !identified_.looks_complete;
       if (lacks_evidence || lacks_identifiers) CO_RETURN_IF_ERROR(co_await SetAside());
@@ -249,7 +251,9 @@ BatchEvidence TailRecovery::EvidenceOf(const ScannedBatch& batch, const Bytes& c
           .has_intact_copy = !copy.empty(),
           .was_durable = !is_last() || is_journaled || back.position <= identified_.synced_position,
           .lacks_evidence = LacksEvidence(batch),
-          .has_known_end = back.offset != Offset::Max()};
+          .has_known_end = back.offset != Offset::Max(),
+          .hides_epochs = is_last() && HidesEpochs(recovery_.options->has_other_replicas,
+                                                   recovery_.epoch, batch.next_epoch)};
 }
 
 void TailRecovery::Take(const ScannedBatch& batch) {

@@ -420,12 +420,12 @@ void LoseDirectory(Replica& t) {
     if (path.starts_with(PathOf(""))) t.Remove(path);
   }
   ASSERT_TRUE(t.OpenAfter(Stop::kKill));
-  ASSERT_EQ(t.Reads(), std::string(t.history.size() - 1, 'x') + ".");
 }
 
 TEST(MissingDirectory, IsRepairedIntoSegmentsOfTheUsualSize) {
   Replica t(EvenHistory(19), SmallSegments(), Flush::kJournal);
   ASSERT_NO_FATAL_FAILURE(LoseDirectory(t));
+  EXPECT_EQ(t.Reads(), std::string(18, 'x') + ".");
   t.ExpectHeals();
   EXPECT_EQ(t.log->ClosedSegments().size(), 5U);
   for (const ClosedSegment& segment : t.log->ClosedSegments()) EXPECT_LE(segment.bytes, 400U);
@@ -469,6 +469,44 @@ TEST(MissingDirectory, KeepsReportingWhatAnInterruptedRepairHasNotFetched) {
   t.Open();
   EXPECT_EQ(t.Reports(), "......xxxxx.");
   t.ExpectHeals();
+}
+
+// With such a hole in its history, it would make followers truncate their intact copies.
+TEST(UnknownEpochs, EndTheLogOfAReplicaThatHasLostItsDirectory) {
+  Replica t(EvenHistory(7), {.has_other_replicas = true}, Flush::kJournal);
+  ASSERT_NO_FATAL_FAILURE(LoseDirectory(t));
+  EXPECT_EQ(t.Reads(), "-------");
+  t.Crash();
+  t.Open();
+  EXPECT_TRUE(t.log->may_lack_end());
+  t.ExpectHeals();
+}
+
+TEST(UnknownEpochs, EndTheLogOnlyWhereAnEpochBeginsInTheLastSegment) {
+  for (const size_t corrupt : {3, 5}) {
+    Replica t(EvenHistory(8), {.has_other_replicas = true});
+    t.FillAndStop();
+    t.Remove(PathOf(kCheckpointName));
+    t.Edit(PathOf(IdentifiersName(Offset(0))),
+           [&](std::string& slots) { slots.at(corrupt * IdentifierCodec::kSlotBytes) ^= 1; });
+    t.Flip(corrupt);
+    t.Open();
+    EXPECT_EQ(t.Reads(), corrupt == 3 ? "...x...." : ".....---");
+    EXPECT_EQ(t.log->may_lack_end(), corrupt == 5);
+    EXPECT_EQ(t.world.Find(PathOf("weir-set-aside-5")) != nullptr, corrupt == 5);
+    t.ExpectHeals();
+  }
+}
+
+TEST(UnknownEpochs, OfAClosedSegmentComeFromKafkasFile) {
+  Replica t(EvenHistory(12), {.roll = {.bytes = 400}, .has_other_replicas = true});
+  t.FillAndStop();
+  t.Remove(PathOf(kCheckpointName));
+  t.Remove(PathOf(RecordsName(Offset(4))));
+  t.Remove(PathOf(IdentifiersName(Offset(4))));
+  t.Open();
+  EXPECT_EQ(t.Reads(), "....xxxx....");
+  EXPECT_TRUE(t.HasAllEpochs()) << t.log->epochs();
 }
 
 TEST(ShortSegment, IsRepairedTogetherWithTheLostBatchesThatOnlyTheJournalNames) {

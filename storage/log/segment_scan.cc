@@ -182,7 +182,6 @@ std::optional<ScannedBatch> SegmentScan::NextUnidentified() {
     successor = stored->identifier;
   }
   if (fault_.empty()) candidate_ = at_.position;
-  Boundary back = successor.front();
   while (candidate_ < successor.position) {
     auto batch = Parse(candidate_, successor.position, [&](const records::BatchHeader& header) {
       return WhyMisplaced(header, candidate_, successor);
@@ -198,13 +197,14 @@ std::optional<ScannedBatch> SegmentScan::NextUnidentified() {
       if (!both) return std::nullopt;
       const auto next = records::ParseHeader(both->substr(own.size));
       batch->is_bounded |= next.has_value();
+      if (next) batch->next_epoch = next->leader_epoch;
       if (next && (next->base_offset < own.end || next->leader_epoch < own.epoch)) {
         batch->fault = "its offset or leader epoch is above that of the next batch";
       }
     }
     if (batch->is_intact() && fault_.empty()) return batch;
     if (batch->is_intact()) {
-      back = own.front();
+      successor = own;
       break;
     }
     if (fault_.empty()) fault_ = std::move(batch->fault);
@@ -214,9 +214,10 @@ std::optional<ScannedBatch> SegmentScan::NextUnidentified() {
         std::min(indexed.value_or(UINT64_MAX), own.size > 0 ? candidate_ + own.size : UINT64_MAX);
   }
   return ScannedBatch{.identifier = {.base = at_.offset,
-                                     .end = std::max(back.offset, at_.offset),
+                                     .end = std::max(successor.base, at_.offset),
                                      .position = at_.position,
-                                     .size = back.position - at_.position},
+                                     .size = successor.position - at_.position},
+                      .next_epoch = successor.epoch,
                       .fault = std::exchange(fault_, "")};
 }
 

@@ -39,6 +39,8 @@ struct ScannedBatch {
   bool is_identified = false;
   // It has no identifier and may begin an epoch or follow a gap, but the next batch bounds both.
   bool is_bounded = false;
+  // It has no identifier, and the next batch is known to have this leader epoch.
+  LeaderEpoch next_epoch = kNoLeaderEpoch;
   // Set if the identifier is from the segment's own file.
   std::optional<uint64_t> slot;
   // Says why it is corrupt. Only if that is empty are the header and the bytes set.

@@ -73,6 +73,16 @@ std::string ReadsAfterFlipWithoutIdentifiers() {
   return replica.Reads();
 }
 
+std::string ReadsAfterLossOfAnEpochsFirstBatch() {
+  Replica replica(EvenHistory(8), {.has_other_replicas = true}, Flush::kJournal);
+  replica.FillAndStop(Stop::kKill);
+  replica.Flip(5);
+  replica.Remove(PathOf(IdentifiersName(Offset(0))));
+  replica.Remove("journal");
+  EXPECT_TRUE(replica.OpenAfter(Stop::kKill));
+  return replica.Reads();
+}
+
 struct Planted {
   const char* bug;
   std::string (*reads)();
@@ -87,6 +97,8 @@ constexpr Planted kPlanted[] = {
      ".....---"},
     {"recovery: a corrupt journal counts as complete", ReadsAfterFlipWithoutJournal, "..x."},
     {"recovery: an unbounded jump is believed", ReadsAfterFlipWithoutIdentifiers, ".......-"},
+    {"recovery: a log goes on behind unknown epochs", ReadsAfterLossOfAnEpochsFirstBatch,
+     ".....---"},
     {"log: identifiers are not synced", ReadsAfterFlip<Stop::kClean, Flush::kFiles, 6, kLengthByte>,
      "......x."},
     {"log: identifiers outlive a truncation", ReadsAfterTruncation, "...-----"},

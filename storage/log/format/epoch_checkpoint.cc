@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/log/format/epoch_checkpoint.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "storage/log/format/lines.h"
 
 namespace weir::log {
@@ -35,6 +38,16 @@ std::optional<LeaderEpochs> DecodeEpochCheckpoint(std::string_view text) {
   }
   if (!text.empty()) return std::nullopt;
   return epochs;
+}
+
+LeaderEpochs WithRuns(const LeaderEpochs& epochs, std::vector<LeaderEpochs::Run> runs) {
+  runs.insert(runs.end(), epochs.runs().begin(), epochs.runs().end());
+  std::ranges::sort(runs, {}, [](const auto& run) { return std::pair(run.start, run.epoch); });
+  LeaderEpochs all;
+  for (const LeaderEpochs::Run& run : runs) {
+    if (run.epoch > all.latest().value_or(kNoLeaderEpoch)) all.Assign(run.epoch, run.start);
+  }
+  return all;
 }
 
 }  // namespace weir::log

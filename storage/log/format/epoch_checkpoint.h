@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/ids.h"
 #include "common/collections/epoch_history.h"
@@ -20,5 +21,8 @@ std::string EncodeEpochCheckpoint(const LeaderEpochs& epochs);
 
 // Nothing where the text is not such a file.
 std::optional<LeaderEpochs> DecodeEpochCheckpoint(std::string_view text);
+
+// Adds `runs` where they fit. If an epoch then has two starts, the earlier one counts.
+LeaderEpochs WithRuns(const LeaderEpochs& epochs, std::vector<LeaderEpochs::Run> runs);
 
 }  // namespace weir::log

@@ -8,10 +8,15 @@
 //   bad                   bad or none          yes, or no record  known        report as corrupt
 //   bad                   bad or none          yes, or no record  unknown      end the log
 //   bad                   bad or none          not recorded so    any          end the log
+//
+// The log also ends at a bad range in which an unknown leader epoch may have begun. Replicas
+// compare their logs by those epochs, so this one would take an intact log for a divergent one.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 
+#include "common/base/ids.h"
 #include "common/base/planted_bug.h"
 
 namespace weir::log {
@@ -27,6 +32,8 @@ struct BatchEvidence {
   bool lacks_evidence = false;
   // An identifier, the next batch or the next segment says at which offset the log goes on.
   bool has_known_end = false;
+  // As in HidesEpochs.
+  bool hides_epochs = false;
 };
 
 enum class RecoveryDecision : uint8_t {
@@ -38,12 +45,20 @@ enum class RecoveryDecision : uint8_t {
   kEndLog,
 };
 
+// Whether a replica must give up a range that nothing identifies, and all that follows it. The
+// batches before and behind the range have these leader epochs.
+inline bool HidesEpochs(bool has_other_replicas, LeaderEpoch before, LeaderEpoch behind) {
+  return has_other_replicas && std::max(before, LeaderEpoch(0)) < behind &&
+         !PLANTED_BUG("recovery: a log goes on behind unknown epochs");
+}
+
 inline RecoveryDecision Decide(const BatchEvidence& batch) {
   if (batch.is_intact) return RecoveryDecision::kKeep;
   if (batch.has_intact_copy && !PLANTED_BUG("recovery: the journal's copy is ignored")) {
     return RecoveryDecision::kRestore;
   }
-  if (!batch.has_known_end || PLANTED_BUG("recovery: a corrupt batch ends the log")) {
+  if (!batch.has_known_end || batch.hides_epochs ||
+      PLANTED_BUG("recovery: a corrupt batch ends the log")) {
     return RecoveryDecision::kEndLog;
   }
   if (batch.was_durable || PLANTED_BUG("recovery: a torn batch counts as corrupt")) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/host/sleep.h"
+#include "storage/log/format/recovery_table.h"
 
 namespace weir::log {
 
@@ -38,7 +39,7 @@ host::Task<Result<void>> JournalReplay::Run(InDirectory journal) {
 host::Task<Result<void>> JournalReplay::PutBack(Journaled& journaled) {
   const journal::Tail& tail = copies_.tail;
   const Offset before = log_.ends.end;
-  Result<void> done;
+  Result<void> done = co_await DropBehindUnknownEpochs();
   for (size_t i = 0; done && i < tail.size(); ++i) done = co_await PutBackExtent(tail[i]);
   if (done && !tail.empty()) done = co_await SkipTo(tail.back().end);
   if (done) done = co_await appender_.WritePending();
@@ -52,6 +53,25 @@ host::Task<Result<void>> JournalReplay::PutBack(Journaled& journaled) {
   journaled.Forget();
   journaled.EndsAt(log_.ends.end);
   co_return Result<void>();
+}
+
+host::Task<Result<void>> JournalReplay::DropBehindUnknownEpochs() {
+  journal::Tail& tail = copies_.tail;
+  Offset end = log_.ends.end;
+  LeaderEpoch epoch = log_.folds.epochs.latest().value_or(kNoLeaderEpoch);
+  auto next = std::ranges::upper_bound(tail, end, {}, &journal::Extent::end);
+  for (; next != tail.end(); ++next) {
+    if (next->base > end && HidesEpochs(log_.options.has_other_replicas, epoch, next->epoch)) break;
+    end = next->end;
+    epoch = next->epoch;
+  }
+  if (next == tail.end()) co_return Result<void>();
+  LOG(WARNING) << log_.folder << " is cut at offset " << end << ": the records up to offset "
+               << next->base << " are gone with their leader epochs";
+  tail.erase(next, tail.end());
+  // The journal will forget those records, so the checkpoint must remember the doubt.
+  log_.end_doubt = EndDoubt::kMayLack;
+  co_return co_await recovery_point_.Seal(log_.folds, true);
 }
 
 host::Task<Result<void>> JournalReplay::PutBackExtent(journal::Extent extent) {

@@ -30,6 +30,7 @@ class JournalReplay {
 
  private:
   host::Task<Result<void>> PutBack(Journaled& journaled);
+  host::Task<Result<void>> DropBehindUnknownEpochs();
   host::Task<Result<void>> PutBackExtent(journal::Extent extent);
   std::string PutBackBatch(const records::BatchHeader& header, Bytes batch, WallTime now);
   host::Task<Result<void>> SkipTo(Offset next);
@@ -38,7 +39,7 @@ class JournalReplay {
   Syncer& syncer_;
   RecoveryPoint& recovery_point_;
   Appender& appender_;
-  const JournalCopies copies_;
+  JournalCopies copies_;
   // The leader epochs of the lost batches that the journal names behind the end of the log.
   std::vector<LeaderEpochs::Run> lost_epochs_;
 };

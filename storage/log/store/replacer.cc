@@ -208,21 +208,10 @@ host::Task<Result<SegmentPointer>> Replacer::ReadFresh(Replacement fresh, Offset
   co_return std::move(segment);
 }
 
-// The history, which may lack some of these runs: it was made while they could not be read.
-LeaderEpochs Replacer::WithEpochs(std::vector<LeaderEpochs::Run> runs) const {
-  for (LeaderEpochs::Run& run : runs) run.start = std::max(run.start, log_.ends.start);
-  for (const LeaderEpochs::Run& known : log_.folds.epochs.runs()) runs.push_back(known);
-  std::ranges::sort(runs, {}, [](const auto& r) { return std::pair(r.start, r.epoch); });
-  LeaderEpochs all;
-  for (const LeaderEpochs::Run& each : runs) {
-    const bool is_known = all.latest() && *all.latest() >= each.epoch;
-    if (!is_known && each.epoch >= LeaderEpoch(0)) all.Assign(each.epoch, each.start);
-  }
-  return all;
-}
-
+// The history may lack some of these runs, because it was made while they could not be read.
 host::Task<Result<void>> Replacer::TakeEpochs(std::vector<LeaderEpochs::Run> runs) {
-  LeaderEpochs epochs = WithEpochs(std::move(runs));
+  for (LeaderEpochs::Run& run : runs) run.start = std::max(run.start, log_.ends.start);
+  LeaderEpochs epochs = WithRuns(log_.folds.epochs, std::move(runs));
   if (epochs == log_.folds.epochs) co_return Result<void>();
   log_.folds.epochs = std::move(epochs);
   co_return co_await recovery_point_.WriteEpochs(log_.folds.epochs);

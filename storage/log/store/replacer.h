@@ -52,7 +52,6 @@ class Replacer {
   host::Task<Result<void>> TakePlaceAndReindex(std::vector<Offset> bases, SegmentPointer segment,
                                                Replacement fresh, std::vector<Offset> aborts);
   host::Task<Result<void>> TakeEpochs(std::vector<LeaderEpochs::Run> runs);
-  LeaderEpochs WithEpochs(std::vector<LeaderEpochs::Run> runs) const;
 
   LogState& log_;
   SegmentFiles& files_;
