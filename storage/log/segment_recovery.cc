@@ -4,16 +4,19 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "common/base/bytes.h"
 #include "common/base/error.h"
 #include "common/base/ids.h"
 #include "common/base/planted_bug.h"
+#include "common/codec/crc32c.h"
 #include "common/host/disk.h"
 #include "common/host/task.h"
 #include "common/records/batch.h"
@@ -46,6 +49,17 @@ host::Task<Result<void>> CopyRange(FilePointer source, uint64_t from, uint64_t t
     position += size;
   }
   co_return Result<void>();
+}
+
+// A batch's checksum omits its length, so it holds for fewer bytes if only the length is corrupt.
+bool BeginsWithWholeBatch(std::string_view bytes) {
+  const auto header = records::ParseHeader(bytes);
+  uint32_t checksum = 0;
+  for (size_t at = records::kChecksumCoversFrom; header && at < bytes.size(); ++at) {
+    checksum = codec::Crc32c(bytes.substr(at, 1), checksum);
+    if (checksum == header->checksum) return true;
+  }
+  return false;
 }
 
 class TailRecovery {
@@ -168,6 +182,12 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
       continue;
     }
     CheckContinuity(*batch);
+    if (!recovery_.options->flush && batch->is_cut_short()) {
+      CO_ASSIGN_OR_RETURN(const Bytes rest,
+                          co_await scan->records().Read(batch->identifier.position,
+                                                        recovery_.options->max_batch_bytes));
+      if (BeginsWithWholeBatch(rest.view())) batch->fault = "the batch's length is corrupt";
+    }
     Bytes copy;
     if (batch->is_identified && !(batch->is_intact() && batch->slot)) {
       Identifier wanted = batch->identifier;

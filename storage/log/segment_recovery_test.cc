@@ -172,6 +172,17 @@ TEST(CacheLog, SuspectsALossIfItCannotFindTheNextBatch) {
   EXPECT_NE(t.world.Find(PathOf("weir-set-aside-2")), nullptr);
 }
 
+TEST(CacheLog, SuspectsALossWhicheverBitOfALengthIsFlipped) {
+  for (const size_t batch : {2, 4}) {
+    for (unsigned bit = 0; bit < 32; ++bit) {
+      KilledCacheReplica t;
+      t.Flip(batch, kLengthByte - (bit / 8), bit % 8);
+      ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+      EXPECT_TRUE(t.log->may_lack_end() || !t.log->damages().empty()) << batch << " " << bit;
+    }
+  }
+}
+
 TEST(CacheLog, SuspectsALossIfItIsShorterThanItsCheckpoint) {
   KilledCacheReplica t;
   ASSERT_TRUE(t.OpenAfter(Stop::kKill));
