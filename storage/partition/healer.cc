@@ -94,8 +94,9 @@ void Healer::Begin() {
     partition->Upkeep(std::nullopt);
     return Leave();
   }
-  const log::Damage damage = log->damages().front();
-  if (partition->shared_log().IsUploaded(damage)) return Discard(*partition, damage);
+  if (const auto end = partition->shared_log().UploadedEndOf(log->damages().front())) {
+    return Discard(*log, *end);
+  }
   accepted_ = std::exchange(wards_.at(*present_).accepted, std::nullopt);
   log->Repair(std::bind_front(Supply, std::weak_ptr(self_), round_),
               InRound([this](const Result<void>& repaired) {
@@ -105,12 +106,12 @@ void Healer::Begin() {
               }));
 }
 
-void Healer::Discard(Partition& partition, const log::Damage& damage) {
-  LOG(WARNING) << *present_ << " deletes its local records below offset " << damage.to
+void Healer::Discard(log::Log& log, Offset end) {
+  LOG(WARNING) << *present_ << " deletes its local records below offset " << end
                << ": some are damaged, and the bucket has them";
-  partition.shared_log().Discard(damage, InRound([this](const Result<void>& deleted) {
-                                   deleted ? Begin() : Later(deleted.error().message);
-                                 }));
+  log.DeleteBefore(end, InRound([this](const Result<void>& deleted) {
+                     deleted ? Begin() : Later(deleted.error().message);
+                   }));
 }
 
 Partition* Healer::PartitionIn(const std::weak_ptr<Healer*>& healer, uint64_t round) {

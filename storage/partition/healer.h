@@ -21,6 +21,7 @@
 #include "proto/node/replication.pb.h"
 #include "storage/log/damage.h"
 #include "storage/log/damages.h"
+#include "storage/log/log.h"
 
 namespace weir::partition {
 
@@ -70,7 +71,7 @@ class Healer {
 
   void ServeNext();
   void Begin();
-  void Discard(Partition& partition, const log::Damage& damage);
+  void Discard(log::Log& log, Offset end);
   // A log::BatchSource: Fetch, and then substitutes for a loss that is accepted.
   static host::Task<Result<Bytes>> Supply(std::weak_ptr<Healer*> healer, uint64_t round,
                                           Offset from, Offset to);

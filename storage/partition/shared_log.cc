@@ -14,17 +14,20 @@ std::vector<NodeId> SharedLog::HoldersOf(Offset offset) const {
   return {replica_.rules->assignment().leader};
 }
 
-bool SharedLog::IsUploaded(const log::Damage& damage) const {
+std::optional<Offset> SharedLog::UploadedEndOf(const log::Damage& damage) const {
   const metadata::RemoteLog* remote = replica_.remote_log();
-  if (remote == nullptr || !epoch()) return false;
+  if (remote == nullptr || !epoch()) return std::nullopt;
   const log::Log& log = *replica_.log;
+  const Offset end = std::min(damage.to, remote->end);
   // A log that has all of the remote log may have been counted, to turn tiering off.
   const bool can_download =
       log.start() > remote->start || replica_.wanted.assignment.replicas.size() == 1;
-  const bool is_kept = replica_.is_draining() ? !can_download || replica_.HoldsDamaged()
-                                              : damage.to > replica_.KeptFrom();
-  if (is_kept) return false;
-  return log.start() < damage.to && damage.to <= remote->end && damage.to <= log.written();
+  const bool is_kept =
+      replica_.is_draining() ? !can_download || replica_.HoldsDamaged() : end > replica_.KeptFrom();
+  if (is_kept || end <= std::max(log.start(), damage.from) || end > log.written()) {
+    return std::nullopt;
+  }
+  return end;
 }
 
 std::optional<Refusal> SharedLog::WhyNotCopied(LeaderEpoch in, Offset from, Offset to) const {

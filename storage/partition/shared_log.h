@@ -20,12 +20,8 @@ class SharedLog {
   std::optional<LeaderEpoch> epoch() const { return replica_.shared_epoch(); }
   // The nodes whose logs hold `offset` as this one does, or did.
   std::vector<NodeId> HoldersOf(Offset offset) const;
-  // Whether the bucket has the damaged records, so that the log can do without its own copy.
-  bool IsUploaded(const log::Damage& damage) const;
-  // Deletes the local log up to the end of a damage that IsUploaded.
-  void Discard(const log::Damage& damage, Callback<void(Result<void>)> done) {
-    replica_.log->DeleteBefore(damage.to, std::move(done));
-  }
+  // Up to where the bucket has the corrupt records, if the log can do without its own copy of any.
+  std::optional<Offset> UploadedEndOf(const log::Damage& damage) const;
   // For such another node. NOT_LEADER_OR_FOLLOWER or FENCED_LEADER_EPOCH where this log is not, or
   // not in `epoch`, known to be the leader's; OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
   void CopyFor(LeaderEpoch epoch, Offset from, Offset to, size_t max_bytes,

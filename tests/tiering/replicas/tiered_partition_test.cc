@@ -351,5 +351,19 @@ TEST_F(TieredPartitionTest, DamagedRecordsThatAreUploadedAreDeletedLocally) {
   EXPECT_EQ(StartAt(1), 0);
 }
 
+// An only replica can then serve them from the bucket, before anybody gives up the others.
+TEST_F(TieredPartitionTest, TheUploadedFrontOfACorruptRangeIsDeletedLocally) {
+  ProduceRange(kBusy, 0, 3);
+  Upload();
+  ProduceRange(kBusy, 3, 8);
+  for (const int position : {200, 700}) {
+    cluster_.process(2).disk().CorruptByte("partition/00000000000000000002.log", position);
+  }
+  At(2).settled_log()->Scrub(Offset(2), 1 << 20, [](const Result<log::Scrubbed>&) {});
+  Wait();
+  EXPECT_TRUE(At(2).log()->damages().empty());
+  EXPECT_EQ(StartAt(2), 3);
+}
+
 }  // namespace
 }  // namespace weir::partition
