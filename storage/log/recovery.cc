@@ -11,6 +11,7 @@
 #include "storage/log/folder.h"
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/producer_snapshot.h"
+#include "storage/log/segment_versions.h"
 
 namespace weir::log {
 namespace {
@@ -99,6 +100,11 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   found_.has_folder = !folder_.bases.empty() || folder_.has_checkpoint_file;
   const auto& checkpoint = folder_.checkpoint;
   found_.may_have_gaps |= facts() ? facts()->may_have_gaps : folder_.has_gaps_marker;
+  if (found_.may_have_gaps) {
+    CO_ASSIGN_OR_RETURN(const bool is_outdated,
+                        co_await ReconcileSegmentVersions(&disk_, &folder_));
+    if (is_outdated) found_.Doubt(EndDoubt::kUnverified);
+  }
   // Only the checkpoint would tell that the last segment is missing.
   const bool lacks_checkpoint = !checkpoint && (folder_.has_checkpoint_file || folder_.has_epochs);
   found_.has_lost_start = lacks_checkpoint;

@@ -287,8 +287,7 @@ void TailRecovery::Take(const ScannedBatch& batch) {
 
 // Nothing tells this from a torn write, but an operator may find acknowledged records in it.
 host::Task<Result<void>> TailRecovery::SetAside() {
-  const std::string path =
-      recovery_.folder + "/weir-set-aside-" + std::to_string(recovery_.log_end.value());
+  const std::string path = recovery_.folder + "/" + SetAsideName(recovery_.log_end);
   LOG(WARNING) << "the rest of " << path_ << " is set aside in " << path;
   CO_ASSIGN_OR_RETURN(FilePointer file, co_await OpenFile(*disk_, path, host::OpenMode::kCreate));
   CO_RETURN_IF_ERROR(co_await CopyRange(records_, segment_->bytes(), file_bytes_, file, 0));

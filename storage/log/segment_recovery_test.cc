@@ -3,12 +3,14 @@
 // strings.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "common/base/bytes.h"
 #include "common/base/concat.h"
@@ -584,6 +586,66 @@ TEST(CorruptCheckpoint, IsNotBelievedIfItIsAnotherPartitions) {
   t.Open();
   EXPECT_EQ(t.log->start(), Offset(0));
   EXPECT_EQ(t.Reads(), t.intact());
+}
+
+class CompactedReplica : public Replica {
+ public:
+  CompactedReplica() : Replica(EvenHistory(10), {.roll = {.bytes = 400}, .compacted = true}) {}
+
+  // Stops, and returns the files as they are then.
+  Files FilesAfter(size_t batches) {
+    Fill(batches);
+    StopBy(Stop::kClean);
+    return files();
+  }
+  // Merges the segments at `bases` into one that has only the batches with a 'k'.
+  void Compact(std::vector<Offset> bases, std::string_view keeps) {
+    Fill();
+    std::string cleaned;
+    History kept;
+    for (size_t i = 0; i < history.size(); ++i) {
+      if (i < keeps.size() && keeps[i] == 'k') cleaned += history[i];
+      if (i >= keeps.size() || keeps[i] == 'k') kept.push_back(history[i]);
+    }
+    Put(log->CleanedPath(bases.front()), cleaned);
+    EXPECT_TRUE(Replace(std::move(bases)));
+    history = kept;
+    StopBy(Stop::kClean);
+  }
+};
+
+TEST(OlderCheckpoint, HidesNoBatchOfASegmentThatWasCompactedSince) {
+  for (const size_t listed : {1, 2, 3, 4, 6, 9}) {
+    for (const std::string_view keeps : {"...k", ".kkk", "...k...k", "kkkk.k.k"}) {
+      SCOPED_TRACE(Concat(listed, " ", keeps));
+      CompactedReplica t;
+      const Files older = t.FilesAfter(listed);
+      t.Compact(keeps.size() == 4 ? std::vector{Offset(0)} : std::vector{Offset(0), Offset(4)},
+                keeps);
+      t.Put(PathOf(kCheckpointName), older.at(PathOf(kCheckpointName)));
+      t.Open();
+      t.Scrub();
+      EXPECT_EQ(t.Reads(), t.intact());
+      t.ExpectHeals();
+    }
+  }
+}
+
+TEST(OlderSegment, IsCorruptAlsoWithItsOwnIdentifiers) {
+  for (const std::string_view keeps : {"..kk", "...k...k", "kkkkk..k"}) {
+    SCOPED_TRACE(keeps);
+    CompactedReplica t;
+    const Files older = t.FilesAfter(10);
+    t.Compact(keeps.size() == 4 ? std::vector{Offset(0)} : std::vector{Offset(0), Offset(4)},
+              keeps);
+    for (const std::string& name : {RecordsName(Offset(0)), IdentifiersName(Offset(0))}) {
+      t.Put(PathOf(name), older.at(PathOf(name)));
+    }
+    t.Open();
+    const size_t last = std::ranges::count(keeps, 'k') - 1;
+    EXPECT_EQ(t.Reads().at(last), 'x');
+    t.ExpectHeals();
+  }
 }
 
 TEST(MisdirectedBatch, GivesWayToTheJournalsCopy) {

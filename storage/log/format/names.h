@@ -57,5 +57,9 @@ inline std::string CleanedName(Offset base) {
 inline std::string SnapshotName(Offset end) {
   return FileName{end, FileKind::kProducers}.ToString();
 }
+// Recovery keeps there what it has taken out of the log from this offset on.
+inline std::string SetAsideName(Offset offset) {
+  return "weir-set-aside-" + std::to_string(offset.value());
+}
 
 }  // namespace weir::log
