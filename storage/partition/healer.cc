@@ -94,12 +94,16 @@ void Healer::Begin() {
     partition->Upkeep(std::nullopt);
     return Leave();
   }
-  if (const auto end = partition->shared_log().UploadedEndOf(log->damages().front())) {
-    return Discard(*log, *end);
-  }
+  // Discarding is the last resort, because the bucket may have lost an earlier record unnoticed.
+  const bool has_no_source =
+      wards_.at(*present_).was_refused || partition->state().assignment.replicas.size() == 1;
+  const auto uploaded_end = partition->shared_log().UploadedEndOf(log->damages().front());
+  if (has_no_source && uploaded_end) return Discard(*log, *uploaded_end);
   accepted_ = std::exchange(wards_.at(*present_).accepted, std::nullopt);
   log->Repair(std::bind_front(Supply, std::weak_ptr(self_), round_),
               InRound([this](const Result<void>& repaired) {
+                wards_.at(*present_).was_refused =
+                    !repaired && repaired.error().kind == Error::Kind::kCorrupt;
                 if (!repaired) return Later(repaired.error().message);
                 Conclude(*present_, accepted_, "its log was closed");
                 Begin();

@@ -65,6 +65,8 @@ class Healer {
     Duration backoff{};
     // As it was said last, so that it is not said again and again.
     std::string complaint;
+    // In the last round, the other replicas responded that they lack the batches too.
+    bool was_refused = false;
     // It waits for the next round.
     std::optional<AcceptedLoss> accepted;
   };

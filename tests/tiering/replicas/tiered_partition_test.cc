@@ -340,15 +340,26 @@ TEST_F(TieredPartitionTest, TombstonesStayUntilTheBucketIsCompacted) {
   for (const int id : {1, 2, 3}) EXPECT_EQ(At(id).clean_everywhere(), Offset(2));
 }
 
+TEST_F(TieredPartitionTest, UploadedRecordsAreRepairedIfAnotherReplicaHasThem) {
+  ProduceRange(kBusy, 0, 8);
+  Upload();
+  cluster_.process(1).disk().CorruptByte("partition/00000000000000000002.log", 200);
+  At(1).settled_log()->Scrub(Offset(2), 1 << 20, [](const Result<log::Scrubbed>&) {});
+  Wait();
+  EXPECT_TRUE(At(1).log()->damages().empty());
+  for (const int id : {1, 2, 3}) EXPECT_EQ(StartAt(id), 0);
+}
+
 TEST_F(TieredPartitionTest, DamagedRecordsThatAreUploadedAreDeletedLocally) {
   ProduceRange(kBusy, 0, 8);
   Upload();
-  cluster_.process(2).disk().CorruptByte("partition/00000000000000000002.log", 200);
+  for (const int id : {1, 2, 3}) {
+    cluster_.process(id).disk().CorruptByte("partition/00000000000000000002.log", 200);
+  }
   At(2).settled_log()->Scrub(Offset(2), 1 << 20, [](const Result<log::Scrubbed>&) {});
   Wait();
   EXPECT_TRUE(At(2).log()->damages().empty());
   EXPECT_EQ(StartAt(2), 3);
-  EXPECT_EQ(StartAt(1), 0);
 }
 
 // An only replica can then serve them from the bucket, before anybody gives up the others.
@@ -357,11 +368,12 @@ TEST_F(TieredPartitionTest, TheUploadedFrontOfACorruptRangeIsDeletedLocally) {
   Upload();
   ProduceRange(kBusy, 3, 8);
   for (const int position : {200, 700}) {
-    cluster_.process(2).disk().CorruptByte("partition/00000000000000000002.log", position);
+    for (const int id : {1, 2, 3}) {
+      cluster_.process(id).disk().CorruptByte("partition/00000000000000000002.log", position);
+    }
   }
   At(2).settled_log()->Scrub(Offset(2), 1 << 20, [](const Result<log::Scrubbed>&) {});
   Wait();
-  EXPECT_TRUE(At(2).log()->damages().empty());
   EXPECT_EQ(StartAt(2), 3);
 }
 
