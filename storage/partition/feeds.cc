@@ -9,6 +9,15 @@
 #include <vector>
 
 namespace weir::partition {
+namespace {
+
+// With a checkpoint from before a deletion, the deleted segments look like a corrupt front.
+bool MayHaveLostStart(const log::Log& log) {
+  return log.has_lost_start() ||
+         (!log.damages().empty() && log.damages().front().from <= log.start());
+}
+
+}  // namespace
 
 bool Feeds::YieldsTo(const replica::FollowRequest& request) {
   if (!replica_.stands() || replica_.is_handing_over) return false;
@@ -38,7 +47,7 @@ replica::FollowAnswer Feeds::Follow(const replica::FollowRequest& request,
     feeds_[request.node] = feed;
     heard_at_ = replica_.Now();
     // The log start offset of a tiered partition is in the metadata.
-    if (replica_.log->has_lost_start() && !replica_.remote_log() && request.start > own.start) {
+    if (MayHaveLostStart(*replica_.log) && !replica_.remote_log() && request.start > own.start) {
       replica_.log->DeleteBefore(std::min(request.start, own.written), [](const Result<void>&) {});
     }
   }

@@ -12,6 +12,7 @@
 #include "storage/log/format/names.h"
 #include "storage/partition/cluster_fixture.h"
 #include "storage/partition/healer.h"
+#include "tests/sim/file_tree.h"
 
 namespace weir::partition {
 namespace {
@@ -100,6 +101,24 @@ TEST_F(Healing, ALeaderIsMendedWhereTheDamageBeginsBelowTheLogStart) {
   ASSERT_FALSE(cluster.Fetched(1, 2));
   ASSERT_TRUE(IsMended(1));
   EXPECT_TRUE(cluster.Fetched(1, 2));
+}
+
+TEST_F(Healing, ALeaderWithACheckpointFromBeforeADeletionTakesItsFollowersStart) {
+  constexpr char kCheckpoint[] = "partition/weir-checkpoint";
+  const std::string older = cluster.process(1).disk().Contents(kCheckpoint);
+  cluster.node(1).partition.DeleteRecords(Offset(20), seconds(5),
+                                          [](const auto& done) { EXPECT_TRUE(done); });
+  cluster.world().RunFor(seconds(5));
+  cluster.Kill(1);
+  sim::FileTree files = cluster.process(1).disk().Copy();
+  files.Find(kCheckpoint)->content.Truncate(0);
+  files.Find(kCheckpoint)->content.Write(0, older);
+  cluster.process(1).disk().PutBack(files);
+  cluster.Start(1);
+  cluster.Lead(1);
+  cluster.world().RunFor(seconds(5));
+  EXPECT_TRUE(DamagesOf(1).empty());
+  EXPECT_EQ(cluster.node(1).partition.log()->start(), Offset(20));
 }
 
 TEST_F(Healing, ALogIsReopenedAtOnceWhenABatchThatItSkippedIsDeleted) {
