@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "storage/log/checkpoint.h"
+#include "storage/log/format/names.h"
 #include "storage/log/log_fixture.h"
 
 namespace weir::log {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What recovery does with each batch above the recovery point. It never judges by what corrupt
-// bytes look like, only by what was recorded about them elsewhere. Pure.
+// What recovery does with each batch above the recovery point. It decides from checksums, and from
+// what was recorded about the batch elsewhere. Pure.
 //
 //   The segment's batch   The journal's copy   Was it durable?    Its end is   Decision
 //   intact                any                  any                any          keep
