@@ -106,6 +106,31 @@ TEST_F(SourceFault, DownLetsTheLagInSecondsGrow) {
   EXPECT_LT(Status().lag_ms(), 1500);
 }
 
+TEST_F(SourceFault, ADeposedLeaderThatStillRespondsDoesNotHideTheLag) {
+  StartMirror();
+  const std::string deposed = east_.LeaderOf(kOrders);
+  for (const auto& names : {east_.cluster().node_names(), east_.cluster().controller_names()}) {
+    for (const std::string& other : names) {
+      if (other != deposed) world_.network().Cut(deposed, other, sim::CutKind::kBreaks);
+    }
+  }
+  // The mirror does not hear of the new leader.
+  const LeaderEpoch epoch = east_.PartitionOf(kOrders).leader_epoch;
+  const NodeId leader = east_.PartitionOf(kOrders).leader;
+  bool is_hidden = true;
+  east_.proxy().Rewrite<kafka::MetadataApi>([&](const auto&, auto& response) {
+    const bool is_deposed = response.controller_id == leader.value();
+    if (is_hidden && !is_deposed) response.topics.clear();
+  });
+  ASSERT_TRUE(Eventually([&] { return east_.PartitionOf(kOrders).leader_epoch > epoch; }));
+  RunFor(seconds(4));
+  EXPECT_GE(Status().lag_ms(), 4000);
+
+  is_hidden = false;
+  EXPECT_TRUE(Eventually([&] { return Status().lag_ms() < 1500; }, seconds(3)));
+  east_.proxy().Reset();
+}
+
 TEST_F(SourceFault, SlowIsCopiedAndSilentIsReported) {
   StartMirror();
   east_.proxy().Delay(seconds(3));

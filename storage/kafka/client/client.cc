@@ -146,8 +146,9 @@ struct Client::State {
   }
 
   static host::Task<Answer<MetadataPtr>> Metadata(Self self,
-                                                  std::optional<std::vector<std::string>> topics) {
-    const Answer<ConnectionPtr> connection = co_await Any(self);
+                                                  std::optional<std::vector<std::string>> topics,
+                                                  std::optional<host::Endpoint> broker) {
+    const Answer<ConnectionPtr> connection = co_await (broker ? Shared(self, *broker) : Any(self));
     if (!connection) co_return std::unexpected(connection.error());
     auto cluster = co_await RequestMetadata(*connection, std::move(topics),
                                             self->connector.config().cluster_id, {});
@@ -217,13 +218,13 @@ host::Task<Answer<ConnectionPtr>> Client::Shared(host::Endpoint to) const {
 
 host::Task<Answer<ConnectionPtr>> Client::Any() const { return State::Any(state_); }
 
-host::Task<Answer<MetadataPtr>> Client::Metadata(
-    std::optional<std::vector<std::string>> topics) const {
+host::Task<Answer<MetadataPtr>> Client::Metadata(std::optional<std::vector<std::string>> topics,
+                                                 std::optional<host::Endpoint> broker) const {
   if (topics) {
     std::ranges::sort(*topics);
     topics->erase(std::ranges::unique(*topics).begin(), topics->end());
   }
-  return State::Metadata(state_, std::move(topics));
+  return State::Metadata(state_, std::move(topics), std::move(broker));
 }
 
 host::Task<Offsets> Client::ListOffsets(MetadataPtr metadata,

@@ -167,8 +167,10 @@ class Client {
   // A shared one to any broker: one that has worked, then the others and the bootstrap servers.
   host::Task<Answer<ConnectionPtr>> Any() const;
 
-  // Without `topics`, of all that the login may see. It never creates a topic.
-  host::Task<Answer<MetadataPtr>> Metadata(std::optional<std::vector<std::string>> topics) const;
+  // Without `topics`, of all that the login may see. It never creates a topic. Without
+  // `broker`, it asks any.
+  host::Task<Answer<MetadataPtr>> Metadata(std::optional<std::vector<std::string>> topics,
+                                           std::optional<host::Endpoint> broker = {}) const;
   // Asks all leaders at once. The result has each of `partitions`.
   host::Task<std::map<TopicPartition, Answer<Offset>>> ListOffsets(
       MetadataPtr metadata, std::vector<TopicPartition> partitions, Boundary boundary) const;

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -27,6 +28,8 @@ struct FetchParts {
   // Asks for the source's metadata soon.
   std::function<void()> refresh;
   kafka::client::MetadataPtr metadata = nullptr;
+  // A broker that knew of a later leader than `metadata`. It is asked from then on, until it fails.
+  std::optional<host::Endpoint> informed_broker = std::nullopt;
   partition::ByteRate throttle = {};
   // 0: no limit.
   int64_t bytes_per_second = 0;

@@ -256,7 +256,7 @@ void CopiedPartition::RecordGap(const partition::Partition& led, const Skip& gap
 void CopiedPartition::Postpone(const SourceLog& source, WallTime sent_at, Problem problem) {
   if (is_copying()) {
     copy_.SetSourceStart(source.start);
-    copy_.recovery_point().ObserveSource(source.high_watermark, sent_at);
+    copy_.recovery_point().ObserveSource(source.high_watermark, source.leader_epoch, sent_at);
   }
   Fail(std::move(problem));
 }
@@ -338,10 +338,10 @@ node::v1::CopyStatus CopiedPartition::Status() const {
   out.set_high_watermark(high_watermark.value());
   out.set_source_high_watermark(point.source_end().value_or(Offset(-1)).value());
   out.set_lag(led != nullptr ? copy_.Lag(high_watermark).value_or(-1) : -1);
-  out.set_lag_ms(std::max<int64_t>(0, core_.host.clock.WallNow().ms - point.time().ms));
+  out.set_lag_ms(std::max<int64_t>(0, core_.host.clock.WallNow().ms - point.confirmed_time().ms));
   out.set_skipped_offsets(rules_.stored.skipped_offsets);
   out.set_copied_end_offset(-1);
-  status.set_caught_up_at_ms(point.time().ms);
+  status.set_caught_up_at_ms(point.confirmed_time().ms);
   status.set_log_end(led != nullptr ? led->log()->end().value() : -1);
   if (auto problem = DescribeProblem()) *out.mutable_problem() = *std::move(problem);
   if (led == nullptr) return status;

@@ -56,6 +56,10 @@ class CopiedPartition {
 
   void Take(const Position& from, const Inspection& inspection, const SourceLog& source,
             WallTime sent_at, const std::shared_ptr<const void>& memory);
+  // As in RecoveryPoint.
+  void ConfirmLeader(LeaderEpoch epoch, WallTime time) {
+    copy_.recovery_point().ConfirmLeader(epoch, time);
+  }
   // Drops a fetch. Its records still count as lag, and so in the loss that a failover names.
   void Postpone(const SourceLog& source, WallTime sent_at, Problem problem);
   // The source has refused the fetch offset, and has these offsets.

@@ -87,6 +87,7 @@ void Copier::Redefine(const metadata::Mirror& before, const metadata::Mirror& af
     link_.client.Close();
     link_ = OpenLink(*link_.core, after);
     parts_.metadata = nullptr;
+    parts_.informed_broker.reset();
     metadata_error_.reset();
     SetThrottle(link_.spec.bytes_per_second());
   }
@@ -155,13 +156,15 @@ host::Task<void> Copier::FollowMetadata() {
       }
     }
     if (topics.empty()) continue;
-    auto metadata = co_await Within(lifetime_, link_.client.Metadata(std::move(topics)));
+    auto metadata = co_await Within(
+        lifetime_, link_.client.Metadata(std::move(topics), parts_.informed_broker));
     metadata_error_.reset();
     if (metadata) {
       parts_.metadata = *std::move(metadata);
       described_ = std::move(copies);
     } else {
       metadata_error_ = std::move(metadata.error());
+      parts_.informed_broker.reset();
       wants_metadata_ = true;
     }
     Route();
@@ -208,6 +211,7 @@ void Copier::Route() {
     if (!fetcher) fetcher = std::make_unique<BrokerFetcher>(parts_, broker);
     fetcher->Assign(std::move(assigned));
   }
+  leader_check_.RunSoon();
 }
 
 }  // namespace weir::mirror

@@ -15,6 +15,7 @@
 #include "storage/features/mirroring/copy/broker_fetcher.h"
 #include "storage/features/mirroring/copy/copied_partition.h"
 #include "storage/features/mirroring/copy/finding_queue.h"
+#include "storage/features/mirroring/copy/leader_check.h"
 
 namespace weir::mirror {
 
@@ -56,6 +57,7 @@ class Copier {
   FetchParts parts_;
   std::map<PartitionId, std::shared_ptr<CopiedPartition>> partitions_;
   std::map<host::Endpoint, std::unique_ptr<BrokerFetcher>> fetchers_;
+  LeaderCheck leader_check_{&parts_, &partitions_};
   // The copies, each with its source's topic id, for which that metadata was requested. For a later
   // copy of the same name it is too old, and would say that the topic is gone.
   std::set<std::pair<TopicId, Uuid>> described_;

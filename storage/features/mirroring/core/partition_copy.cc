@@ -76,12 +76,13 @@ Step PartitionCopy::Decide(const Inspection& inspection, const SourceLog& source
                            const LocalLog& log, const CopyRules& rules, WallTime sent_at) {
   const bool has_batches = !inspection.batches.empty();
   if (!has_batches && inspection.problem) {
-    if (source.high_watermark > log.end)
-      recovery_point_.ObserveSource(source.high_watermark, sent_at);
+    if (source.high_watermark > log.end) {
+      recovery_point_.ObserveSource(source.high_watermark, source.leader_epoch, sent_at);
+    }
     return *inspection.problem;
   }
   source_start_ = source.start;
-  recovery_point_.ObserveSource(source.high_watermark, sent_at);
+  recovery_point_.ObserveSource(source.high_watermark, source.leader_epoch, sent_at);
   if (std::exchange(least_retention_since_, recovery_point_.time()) != recovery_point_.time()) {
     least_retention_ms_ = INT64_MAX;
   }

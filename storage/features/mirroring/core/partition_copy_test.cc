@@ -185,18 +185,35 @@ TEST_F(PartitionCopyTest, NeverLetsALaterMarkerDecideAnOpenTransaction) {
 
 TEST(RecoveryPoint, AdvancesUnderSteadyWritesAndNotWithoutCommits) {
   RecoveryPoint point;
-  point.ObserveSource(Offset(10), {1000});
-  point.ObserveSource(Offset(20), {2000});
+  point.ObserveSource(Offset(10), LeaderEpoch(1), {1000});
+  point.ObserveSource(Offset(20), LeaderEpoch(1), {2000});
   point.ObserveCommit(Offset(9));
   EXPECT_EQ(point.time().ms, 0);
   point.ObserveCommit(Offset(10));
   EXPECT_EQ(point.time().ms, 1000);
-  point.ObserveSource(Offset(30), {3000});
+  point.ObserveSource(Offset(30), LeaderEpoch(1), {3000});
   point.ObserveCommit(Offset(25));
   EXPECT_EQ(point.time().ms, 2000);
   point.ObserveCommit(Offset(30));
   EXPECT_EQ(point.time().ms, 3000);
   EXPECT_FALSE(point.is_behind());
+}
+
+TEST(RecoveryPoint, CountsAnIdleLeaderOnlyWhileItIsKnownToHaveLed) {
+  RecoveryPoint point;
+  const auto copy = [&](int64_t end, int32_t epoch, int64_t at_ms) {
+    point.ObserveSource(Offset(end), LeaderEpoch(epoch), {at_ms});
+    point.ObserveCommit(Offset(end));
+    return point.confirmed_time().ms;
+  };
+  EXPECT_EQ(copy(10, 1, 1000), 0);
+  EXPECT_EQ(copy(20, 1, 2000), 1000) << "a high watermark that rises confirms the leader";
+  point.ConfirmLeader(LeaderEpoch(1), {2500});
+  EXPECT_EQ(point.confirmed_time().ms, 2000);
+  EXPECT_EQ(copy(20, 1, 3000), 2500);
+  point.ConfirmLeader(LeaderEpoch(2), {5000});
+  EXPECT_EQ(copy(20, 1, 4000), 2500) << "another leader may have taken records";
+  EXPECT_EQ(copy(25, 2, 4500), 4500);
 }
 
 TEST(SealingBatches, AbortEachTransactionAndThenResetTheProducers) {
