@@ -29,8 +29,8 @@ const metadata::TopicConfig& KeptReplicas::ConfigOf(const TopicId& topic) {
 }
 
 const KeptReplica* KeptReplicas::Find(const PartitionId& id) const {
-  auto found = here_.find(id);
-  return found == here_.end() ? nullptr : &found->second;
+  const auto found = index_.find(id);
+  return found == index_.end() ? nullptr : found->second;
 }
 
 const ReplicaMove* KeptReplicas::MoveOf(const PartitionId& id) const {
@@ -47,10 +47,12 @@ partition::Partition& KeptReplicas::Add(const PartitionId& id, KeptReplica repli
   CHECK(!leaving_.contains(id)) << id;
   auto [added, is_new] = here_.emplace(id, std::move(replica));
   CHECK(is_new) << id;
+  index_.emplace(id, &added->second);
   return *added->second.partition;
 }
 
 partition::Partition& KeptReplicas::Leave(const PartitionId& id) {
+  index_.erase(id);
   auto left = leaving_.insert(here_.extract(id));
   CHECK(left.inserted) << id;
   return *left.position->second.partition;

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -77,6 +78,8 @@ class KeptReplicas {
   // Of the image, and the topic that was asked for last.
   std::optional<std::pair<TopicId, metadata::TopicConfig>> known_config_;
   ById here_;
+  // Invariant: it points to each of `here_`. Every request looks its partitions up several times.
+  std::unordered_map<PartitionId, const KeptReplica*> index_;
   ById leaving_;
   std::map<PartitionId, ReplicaMove> moves_;
 };
