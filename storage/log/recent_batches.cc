@@ -24,7 +24,8 @@ Pieces Kept(const Pieces& batch) {
   size_t came_in = 0;
   for (const Bytes& piece : batch) came_in = std::max(came_in, piece.pinned_bytes());
   const size_t size = SizeOf(batch);
-  if (size >= kBorrowedLeast && size >= came_in / 2) return batch;
+  const bool is_own = batch.size() == 1 && size == came_in;
+  if (is_own || (size >= kBorrowedLeast && size >= came_in / 2)) return batch;
   // Join copies, unless there is just one.
   return {batch.size() > 1 ? Join(batch) : Bytes::FromString(batch.front().ToString())};
 }

@@ -16,6 +16,8 @@
 #include "common/records/batch_builder.h"
 #include "proto/node/replication.pb.h"
 #include "storage/partition/batch_end.h"
+#include "storage/partition/frames/ack_frame.h"
+#include "storage/partition/frames/feed_frame.h"
 #include "storage/partition/leader_feeds.h"
 #include "storage/partition/partition.h"
 #include "storage/partition/proto_ids.h"
@@ -81,22 +83,27 @@ struct Following : host::StreamEvents {
     FromLeader header;
     auto records = codec::SplitPayload(message, FromLeader::kRecordsFieldNumber, &header);
     ASSERT_TRUE(records);
-    if (header.has_high_watermark()) news.push_back(header.high_watermark().partition());
-    if (!header.has_data()) return;
-    const int index = header.data().partition();
+    if (!header.has_frame()) return;
+    ++frames;
+    const auto entries = DecodeFeedFrame(header, *records);
+    ASSERT_TRUE(entries);
+    for (const auto& [entry, batches] : *entries) {
+      Take(entry.follow.partition.index.value(), batches);
+    }
+  }
+  void Take(int index, const Bytes& records) {
+    if (records.empty()) return news.push_back(index);
     order.push_back(index);
-    bytes[index] += static_cast<int64_t>(records->size());
-    end[index] = EndOfBatches(records->view()).value_or(Offset(0));
+    bytes[index] += static_cast<int64_t>(records.size());
+    end[index] = EndOfBatches(records.view()).value_or(Offset(0));
     if (acknowledges.contains(index)) Acknowledge(index);
   }
   void OnEnd(host::CallStatus status) override { ADD_FAILURE() << status.message; }
 
   void Acknowledge(int index) {
-    FromFollower message;
-    PutId(Id(index), message.mutable_ack());
-    message.mutable_ack()->set_leader_epoch(0);
-    message.mutable_ack()->set_appended(end[index].value());
-    stream->Send({Bytes::FromString(message.SerializeAsString())});
+    AckFrame frame;
+    frame.Add({Id(index), LeaderEpoch(0), end[index]});
+    stream->Send({Bytes::FromString(frame.Take().SerializeAsString())});
   }
   int64_t total() const {
     int64_t sum = 0;
@@ -105,6 +112,7 @@ struct Following : host::StreamEvents {
   }
 
   std::set<int> acknowledges;
+  int frames = 0;
   std::vector<int> order;
   std::vector<int> news;
   std::map<int, int64_t> bytes;
@@ -141,6 +149,7 @@ class FeedCredit : public testing::Test {
     message.set_credit_bytes(credit);
     PutId(Id(index), message.mutable_follow());
     message.mutable_follow()->set_last_epoch(-1);
+    message.mutable_follow()->set_takes_frames(true);
     follower_->stream->Send({Bytes::FromString(message.SerializeAsString())});
   }
   // All that partition `index` has.
@@ -223,6 +232,29 @@ TEST_F(FeedCredit, PartitionsTakeTurns) {
     EXPECT_TRUE(HasAll(each, 40)) << each;
     EXPECT_GE(std::count(follower_->order.begin(), follower_->order.begin() + 9, each), 2) << each;
   }
+}
+
+TEST_F(FeedCredit, TheRecordsOfOneTurnTakeOneFrameAndSoDoTheirHighWatermarks) {
+  constexpr int kPartitions = 50;
+  Lead(kPartitions, /*records=*/0);
+  for (int each = 0; each < kPartitions; ++each) Follow(each, 16 * kMiB);
+  world_.RunFor(seconds(1));
+  const auto append_to_all = [&] {
+    for (int each = 0; each < kPartitions; ++each) {
+      records::BatchBuilder batch;
+      batch.Add(WallTime{1}, std::nullopt, "x");
+      ASSERT_TRUE(node_->Find(Id(each))->AppendNow(batch.Build(), log::Origin::kClient));
+    }
+    world_.RunFor(seconds(1));
+  };
+  // The first batch also creates a segment.
+  append_to_all();
+  follower_->frames = 0;
+  follower_->news.clear();
+  append_to_all();
+  for (int each = 0; each < kPartitions; ++each) EXPECT_TRUE(HasAll(each, 2)) << each;
+  EXPECT_EQ(std::ssize(follower_->news), kPartitions);
+  EXPECT_EQ(follower_->frames, 2);
 }
 
 TEST_F(FeedCredit, AHighWatermarkThatIsSoonDueTravelsWithOtherRecords) {

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <utility>
 
-#include "common/codec/payload.h"
 #include "proto/node/replication.pb.h"
 #include "storage/partition/batch_end.h"
 #include "storage/partition/feed_messages.h"
@@ -42,11 +41,11 @@ LeaderNews NewsOf(const Partition& partition) {
 
 }  // namespace
 
-FeedPump::FeedPump(host::Host host, std::shared_ptr<host::Stream> stream,
+FeedPump::FeedPump(host::Host host, FeedSender* sender,
                    std::function<Partition*(const PartitionId&)> find, const size_t* streams,
                    ByteRate* throttle, LeaderFeeds::RecordsSent sent)
     : host_(host),
-      stream_(std::move(stream)),
+      sender_(sender),
       find_(std::move(find)),
       streams_(streams),
       throttle_(throttle),
@@ -59,7 +58,8 @@ void FeedPump::Begin(Feed& feed, Partition& partition) {
   feed.told = NewsOf(partition);
   node::v1::FromLeader message = NewsMessage(feed.name, feed.told);
   message.mutable_high_watermark()->set_committed_end(partition.feeds().CommittedEnd().value());
-  stream_->Send({Bytes::FromString(message.SerializeAsString())});
+  message.mutable_high_watermark()->set_takes_frames(true);
+  sender_->Send(message);
   Pump(feed, partition);
 }
 
@@ -71,7 +71,7 @@ void FeedPump::AskForAck(Feed& feed) {
   if (LeadingOf(feed) == nullptr) return;
   node::v1::FromLeader message = NewsMessage(feed.name, feed.told);
   message.mutable_high_watermark()->set_asks_for_ack(true);
-  stream_->Send({Bytes::FromString(message.SerializeAsString())});
+  sender_->Send(message);
 }
 
 void FeedPump::Acknowledged(Feed& feed, Offset end) {
@@ -93,14 +93,14 @@ void FeedPump::End(Feed& feed) {
 }
 
 Partition* FeedPump::LeadingOf(const Feed& feed) const {
-  if (!stream_ || !feed.is_fed) return nullptr;
+  if (!sender_->is_open() || !feed.is_fed) return nullptr;
   Partition* partition = find_(feed.name.partition);
   return partition && partition->leads() ? partition : nullptr;
 }
 
 bool FeedPump::HasRoom() const {
   const size_t most = std::clamp(kAllStreamsBytes / *streams_, kReadBytes, kStreamBytes);
-  return stream_->queued_bytes() + credit_.reading() + kReadBytes <= most;
+  return sender_->queued_bytes() + credit_.reading() + kReadBytes <= most;
 }
 
 void FeedPump::Pump(Feed& feed, Partition& partition) {
@@ -120,7 +120,7 @@ void FeedPump::Pump(Feed& feed, Partition& partition) {
 
 // In turn, for as long as there is room and credit.
 void FeedPump::ServeLine() {
-  while (stream_ && !line_.empty() && HasRoom()) {
+  while (sender_->is_open() && !line_.empty() && HasRoom()) {
     const std::shared_ptr<Feed> feed = line_.First();
     if (!feed) return;
     const bool has_credit = credit_.HasRoomFor(feed->share);
@@ -197,12 +197,10 @@ void FeedPump::HasRead(Feed& feed, Result<Bytes> read) {
 
 void FeedPump::SendData(Feed& feed, const Partition& partition, Pieces records, Offset end) {
   feed.told = NewsOf(partition);
-  const node::v1::FromLeader header = DataMessage(feed.name, feed.next, feed.told);
-  feed.next = end;
+  const FeedEntry entry{feed.name, std::exchange(feed.next, end), feed.told};
   credit_.Sent(feed.share, end, SizeOf(records));
   sent_(feed.name.partition, feed.follower, SizeOf(records));
-  stream_->Send(
-      codec::WithPayload(header, node::v1::FromLeader::kRecordsFieldNumber, std::move(records)));
+  sender_->Add(entry, std::move(records));
   // News that would soon need a packet of their own travel with these records.
   if (!to_be_told_.empty() && host_.clock.Now() >= news_since_ + kHighWatermarkWait / 2) TellNews();
 }
@@ -240,8 +238,7 @@ void FeedPump::TellNews() {
 
 void FeedPump::SendNews(Feed& feed, const Partition& partition) {
   feed.told = NewsOf(partition);
-  const node::v1::FromLeader message = NewsMessage(feed.name, feed.told);
-  stream_->Send({Bytes::FromString(message.SerializeAsString())});
+  sender_->Add({feed.name, feed.next, feed.told}, {});
 }
 
 }  // namespace weir::partition

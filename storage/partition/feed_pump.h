@@ -17,6 +17,7 @@
 #include "common/host/host.h"
 #include "storage/partition/byte_rate.h"
 #include "storage/partition/feed.h"
+#include "storage/partition/feed_sender.h"
 #include "storage/partition/leader_feeds.h"
 #include "storage/partition/partition.h"
 #include "storage/partition/stream_credit.h"
@@ -27,10 +28,9 @@ namespace weir::partition {
 class FeedPump {
  public:
   // `streams`: how many share this node's memory for feeds, this one among them. `throttle`: what
-  // throttled partitions may be sent, over all of them. Both outlive this.
-  FeedPump(host::Host host, std::shared_ptr<host::Stream> stream,
-           std::function<Partition*(const PartitionId&)> find, const size_t* streams,
-           ByteRate* throttle, LeaderFeeds::RecordsSent sent);
+  // throttled partitions may be sent, over all of them. The pointers outlive this.
+  FeedPump(host::Host host, FeedSender* sender, std::function<Partition*(const PartitionId&)> find,
+           const size_t* streams, ByteRate* throttle, LeaderFeeds::RecordsSent sent);
 
   // `partition`, which leads, has accepted it: it gets the news at once, and then what it lacks.
   void Begin(Feed& feed, Partition& partition);
@@ -48,8 +48,6 @@ class FeedPump {
   void SetCredit(size_t bytes) { credit_.Set(bytes); }
   // There may be room for those who wait.
   void ServeLine();
-  // The stream has ended: nothing more is sent.
-  void Close() { stream_.reset(); }
 
  private:
   // Null where nothing can be sent of it.
@@ -74,8 +72,7 @@ class FeedPump {
   void SendNews(Feed& feed, const Partition& partition);
 
   host::Host host_;
-  // Null after the end.
-  std::shared_ptr<host::Stream> stream_;
+  FeedSender* const sender_;
   const std::function<Partition*(const PartitionId&)> find_;
   const size_t* const streams_;
   ByteRate* const throttle_;

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <utility>
 #include <variant>
-#include <vector>
 
 namespace weir::partition {
 namespace {
@@ -55,15 +54,14 @@ replica::FollowAnswer Feeds::Follow(const replica::FollowRequest& request,
   return answer;
 }
 
-void Feeds::Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset flushed,
-                  Offset start, Offset clean_end, Offset corrupt_end) {
+void Feeds::Acked(NodeId node, const FeedEvents* feed, const Ack& ack) {
   auto known = feeds_.find(node);
   if (!replica_.leading || known == feeds_.end() || known->second.lock().get() != feed) return;
   heard_at_ = replica_.Now();
-  replica_.rules->FollowerStartsAt(node, start);
-  replica_.rules->FollowerIsCleanTo(node, clean_end);
-  replica_.rules->FollowerIsCorruptTo(node, corrupt_end);
-  replica_.rules->FollowerAcked(node, appended, flushed, replica_.Now());
+  replica_.rules->FollowerStartsAt(node, ack.log_start);
+  replica_.rules->FollowerIsCleanTo(node, ack.clean_end);
+  replica_.rules->FollowerIsCorruptTo(node, ack.corrupt_end);
+  replica_.rules->FollowerAcked(node, ack.appended, ack.flushed, replica_.Now());
   replica_.settle();
 }
 
@@ -103,11 +101,12 @@ void Feeds::Read(Offset offset, size_t max_bytes, Callback<void(Result<Bytes>)> 
   replica_.log->Read(offset, replica_.log->written(), max_bytes, std::move(done));
 }
 
+// A feed that is told may end, and leave the map.
 void Feeds::TellAll(void (FeedEvents::*event)()) {
-  std::vector<std::shared_ptr<FeedEvents>> feeds;
-  for (const auto& [node, feed] : feeds_) feeds.push_back(feed.lock());
-  for (const auto& feed : feeds) {
-    if (feed) (*feed.*event)();
+  for (auto next = feeds_.begin(); next != feeds_.end();) {
+    const NodeId node = next->first;
+    if (const auto feed = next->second.lock()) (*feed.*event)();
+    next = feeds_.upper_bound(node);
   }
 }
 

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "common/host/once_per_turn.h"
+#include "storage/partition/frames/ack_frame.h"
 #include "storage/partition/local_replica.h"
 
 namespace weir::partition {
@@ -38,8 +39,7 @@ class Feeds {
   // same node stops the older.
   replica::FollowAnswer Follow(const replica::FollowRequest& request,
                                const std::shared_ptr<FeedEvents>& feed);
-  void Acked(NodeId node, const FeedEvents* feed, Offset appended, Offset flushed, Offset start,
-             Offset clean_end, Offset corrupt_end);
+  void Acked(NodeId node, const FeedEvents* feed, const Ack& ack);
   void Unfollow(NodeId node, const FeedEvents* feed, replica::UnfollowReason reason = {});
 
   // A follower that has all before `offset` lacks something.

@@ -4,6 +4,7 @@
 
 #include "common/base/bytes.h"
 #include "proto/node/replication.pb.h"
+#include "storage/partition/frames/feed_frame.h"
 
 namespace weir::partition {
 
@@ -14,8 +15,10 @@ class Follower {
   virtual void OnStreamOpened() = 0;
   // What was not yet answered never will be.
   virtual void OnStreamEnded() = 0;
-  // `records` are those of a Data; the header has none.
-  virtual void OnLeaderMessage(const node::v1::FromLeader& header, Bytes records) = 0;
+  // Without records it only has news.
+  virtual void OnEntry(const FeedEntry& entry, Bytes records) = 0;
+  // The response to a Follow, the end of a feed, or a request for an acknowledgement.
+  virtual void OnLeaderMessage(const node::v1::FromLeader& message) = 0;
 };
 
 }  // namespace weir::partition

@@ -6,6 +6,7 @@
 #include "common/codec/payload.h"
 #include "proto/node/replication.pb.h"
 #include "storage/partition/cluster_fixture.h"
+#include "storage/partition/frames/feed_frame.h"
 #include "tests/fuzz/target.h"
 
 namespace weir::fuzz {
@@ -25,6 +26,16 @@ void Renumber(Part* part, int64_t follow_id) {
 std::string Renumbered(const std::string& word, int64_t follow_id) {
   FromLeader message;
   if (!message.ParseFromString(word)) return word;
+  const Bytes records = Bytes::FromString(message.records());
+  auto entries = message.has_frame() ? partition::DecodeFeedFrame(message, records) : std::nullopt;
+  if (entries) {
+    partition::FeedFrame frame;
+    for (auto& [entry, batches] : *entries) {
+      if (entry.follow.follow_id == kOfThisFollow) entry.follow.follow_id = follow_id;
+      frame.Add(entry, {batches});
+    }
+    return Join(frame.Take()).ToString();
+  }
   if (message.has_data()) Renumber(message.mutable_data(), follow_id);
   if (message.has_high_watermark()) Renumber(message.mutable_high_watermark(), follow_id);
   if (message.has_diverging()) Renumber(message.mutable_diverging(), follow_id);
@@ -97,6 +108,16 @@ std::string Data(int64_t offset, int64_t high_watermark) {
       .ToString();
 }
 
+// A record at offset 0, and then its high watermark.
+std::string Frame(int64_t high_watermark) {
+  const partition::FollowName follow{
+      {*TopicId::FromBytes(kTopic), PartitionIndex(0)}, LeaderEpoch(1), kOfThisFollow};
+  partition::FeedFrame frame;
+  frame.Add({follow, Offset(0), {}}, {PartitionCluster::BatchOf("one record")});
+  frame.Add({follow, Offset(1), {Offset(high_watermark), Offset(0), Offset(0)}}, {});
+  return Join(frame.Take()).ToString();
+}
+
 std::string Diverging(int64_t end) {
   FromLeader message;
   Address(message.mutable_diverging());
@@ -117,6 +138,7 @@ std::string Refused(ErrorCode code, int64_t log_start) {
 Target MakeTarget() {
   return {.seeds = {Framed({HighWatermark(0), Data(0, 0), HighWatermark(1), Data(1, 1)}),
                     Framed({HighWatermark(INT64_MAX), Data(0, INT64_MAX)}),
+                    Framed({HighWatermark(0), Frame(1)}), Framed({Frame(INT64_MAX), Frame(0)}),
                     Framed({Diverging(0), HighWatermark(0)}), Framed({Diverging(-7)}),
                     Framed({Refused(ErrorCode::kOffsetOutOfRange, 5), Data(5, 5)}),
                     Framed({Refused(ErrorCode::kOffsetOutOfRange, INT64_MAX)}),

@@ -4,12 +4,14 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "common/codec/payload.h"
 #include "common/host/absence.h"
 #include "storage/partition/leader_feeds.h"
+#include "storage/partition/legacy_messages.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::partition {
@@ -24,23 +26,22 @@ constexpr Duration kBackoffForWorkMax = std::chrono::seconds(3);
 constexpr int64_t kCreditOfAll = 128 << 20;
 constexpr int64_t kCreditMost = 32 << 20;
 constexpr int64_t kCreditLeast = 4 << 20;
+// The leader handles a frame without a pause.
+constexpr size_t kAckFrameBytesMax = 32 << 10;
 
-// Whom a message is for; nothing if it says nothing.
+// Whom a message is for. Nothing if it names no single partition.
 std::optional<PartitionId> AddresseeOf(const node::v1::FromLeader& message) {
   using node::v1::FromLeader;
   switch (message.body_case()) {
-    case FromLeader::kData:
-      return IdOf(message.data());
     case FromLeader::kHighWatermark:
       return IdOf(message.high_watermark());
     case FromLeader::kDiverging:
       return IdOf(message.diverging());
     case FromLeader::kRefused:
       return IdOf(message.refused());
-    case FromLeader::BODY_NOT_SET:
+    default:
       return std::nullopt;
   }
-  return std::nullopt;
 }
 
 }  // namespace
@@ -52,6 +53,9 @@ struct FollowerStreams::Connection {
   std::shared_ptr<host::Stream> stream;
   bool has_introduced = false;
   bool is_paused = false;
+  // False until the leader has said so on this stream.
+  bool takes_frames = false;
+  AckFrame acks;
   int64_t held_bytes = 0;
   int64_t received_count = 0;
   // As the leader was told on this stream.
@@ -59,7 +63,7 @@ struct FollowerStreams::Connection {
   Duration backoff = kBackoff;
   host::Absence absence;
   host::Strand::TimerId timer = 0;
-  std::map<PartitionId, Follower*> followers;
+  std::unordered_map<PartitionId, Follower*> followers;
 };
 
 class FollowerStreams::Events : public host::StreamEvents {
@@ -81,7 +85,10 @@ FollowerStreams::FollowerStreams(host::Host host, std::function<ClusterId()> clu
       cluster_(std::move(cluster)),
       self_(self),
       endpoint_of_(std::move(endpoint_of)),
-      credit_of_all_(kCreditOfAll / static_cast<int64_t>(shards)) {}
+      credit_of_all_(kCreditOfAll / static_cast<int64_t>(shards)),
+      flush_acks_soon_(host.strand, [this] {
+        for (auto& [key, connection] : connections_) FlushAcks(*connection);
+      }) {}
 
 FollowerStreams::~FollowerStreams() {
   for (auto& [key, connection] : connections_) host_.strand.Cancel(connection->timer);
@@ -211,17 +218,38 @@ void FollowerStreams::Received(StreamKey key, uint64_t generation, Bytes message
   if (!connection) return;
   node::v1::FromLeader header;
   auto records = codec::SplitPayload(message, node::v1::FromLeader::kRecordsFieldNumber, &header);
-  auto id = AddresseeOf(header);
-  if (!records || !id) {
+  if (!records || !Deliver(*connection, header, *std::move(records))) {
     LOG(WARNING) << "node " << key.node << " sent what is no message of a leader";
     connection->stream->Finish({host::StatusCode::kInvalidArgument, "not a FromLeader", ""});
-    return;
   }
-  connection->backoff = kBackoff;
-  connection->absence.End();
-  ++connection->received_count;
-  Follower* follower = Find(key, generation, *id);
-  if (follower) follower->OnLeaderMessage(header, std::move(*records));
+}
+
+bool FollowerStreams::Deliver(Connection& connection, const node::v1::FromLeader& header,
+                              Bytes records) {
+  // A partition that is told may close the connection, so each one looks it up again.
+  const auto addressee = [this, key = connection.key, generation = connection.generation](
+                             const PartitionId& id) { return Find(key, generation, id); };
+  std::optional<std::vector<ReceivedEntry>> entries;
+  if (header.has_frame()) {
+    entries = DecodeFeedFrame(header, records);
+  } else if (const auto entry = header.has_data() ? EntryOf(header.data()) : std::nullopt) {
+    entries.emplace().push_back({*entry, std::move(records)});
+  }
+  const std::optional<PartitionId> id = AddresseeOf(header);
+  if (!entries && !id) return false;
+  connection.backoff = kBackoff;
+  connection.absence.End();
+  ++connection.received_count;
+  connection.takes_frames |= header.high_watermark().takes_frames();
+  if (!entries) {
+    if (Follower* follower = addressee(*id)) follower->OnLeaderMessage(header);
+    return true;
+  }
+  for (auto& [entry, batches] : *entries) {
+    Follower* follower = addressee(entry.follow.partition);
+    if (follower != nullptr) follower->OnEntry(entry, std::move(batches));
+  }
+  return true;
 }
 
 void FollowerStreams::Ended(StreamKey key, uint64_t generation, const host::CallStatus& status) {
@@ -235,6 +263,8 @@ void FollowerStreams::Ended(StreamKey key, uint64_t generation, const host::Call
   }
   connection->generation = 0;
   connection->stream.reset();
+  connection->takes_frames = false;
+  connection->acks = {};
   OpenLater(*connection);
   std::vector<PartitionId> all;
   for (const auto& [id, follower] : connection->followers) all.push_back(id);
@@ -247,11 +277,29 @@ void FollowerStreams::Ended(StreamKey key, uint64_t generation, const host::Call
 void FollowerStreams::Send(StreamKey key, node::v1::FromFollower message) {
   auto found = connections_.find(key);
   if (found == connections_.end() || !found->second->stream) return;
+  FlushAcks(*found->second);
+  Write(*found->second, std::move(message));
+}
+
+void FollowerStreams::Acknowledge(StreamKey key, const Ack& ack) {
+  const auto found = connections_.find(key);
+  if (found == connections_.end() || !found->second->stream) return;
   Connection& connection = *found->second;
+  if (!connection.takes_frames) return Write(connection, LegacyMessageOf(ack));
+  connection.acks.Add(ack);
+  if (connection.acks.bytes() >= kAckFrameBytesMax) return FlushAcks(connection);
+  flush_acks_soon_.Ask();
+}
+
+void FollowerStreams::FlushAcks(Connection& connection) {
+  if (!connection.acks.empty()) Write(connection, connection.acks.Take());
+}
+
+void FollowerStreams::Write(Connection& connection, node::v1::FromFollower message) {
   if (!std::exchange(connection.has_introduced, true)) {
     message.set_cluster_id(cluster_().ToBytes());
     message.set_node_id(self_.value());
-    message.set_directory_id(key.directory.ToBytes());
+    message.set_directory_id(connection.key.directory.ToBytes());
   }
   if (std::exchange(connection.told_credit, Credit()) != Credit()) {
     message.set_credit_bytes(Credit());

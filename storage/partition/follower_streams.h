@@ -14,8 +14,10 @@
 
 #include "common/base/ids.h"
 #include "common/host/host.h"
+#include "common/host/once_per_turn.h"
 #include "storage/partition/byte_rate.h"
 #include "storage/partition/follower.h"
+#include "storage/partition/frames/ack_frame.h"
 #include "storage/replica/follow_request.h"
 
 namespace weir::partition {
@@ -50,8 +52,10 @@ class FollowerStreams {
   void Subscribe(StreamKey key, const PartitionId& partition, Follower* follower);
   void Unsubscribe(StreamKey key, const PartitionId& partition, replica::UnfollowReason reason);
 
-  // Does nothing while the stream is down.
+  // These keep their order, and do nothing while the stream is down. The acknowledgements of one
+  // turn of the event loop leave as one frame.
   void Send(StreamKey key, node::v1::FromFollower message);
+  void Acknowledge(StreamKey key, const Ack& ack);
 
   // Grows with each message from the leader's node, for whichever partition.
   int64_t ReceivedCount(StreamKey key) const;
@@ -74,6 +78,10 @@ class FollowerStreams {
   void OpenLater(Connection& connection);
   void Tell(StreamKey key, uint64_t generation, std::vector<PartitionId> partitions);
   void Received(StreamKey key, uint64_t generation, Bytes message);
+  // Returns false if the message is malformed.
+  bool Deliver(Connection& connection, const node::v1::FromLeader& header, Bytes records);
+  void Write(Connection& connection, node::v1::FromFollower message);
+  void FlushAcks(Connection& connection);
   void Ended(StreamKey key, uint64_t generation, const host::CallStatus& status);
   // Null for what has been closed or opened anew meanwhile.
   Connection* Find(StreamKey key, uint64_t generation);
@@ -89,6 +97,7 @@ class FollowerStreams {
   std::map<StreamKey, std::unique_ptr<Connection>> connections_;
   uint64_t last_generation_ = 0;
   ByteRate throttle_;
+  host::OncePerTurn flush_acks_soon_;
   Lifetime lifetime_;
 };
 

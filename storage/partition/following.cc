@@ -122,6 +122,7 @@ void Following::SendFollow() {
   follow->set_last_epoch(request.last_epoch.value());
   follow->set_flushed(request.flushed.value());
   follow->set_follow_id(held_follow_->follow_id);
+  follow->set_takes_frames(true);
   // Retention may have gone on since.
   follow->set_log_start(replica_.log->start().value());
   follow->set_clean_end(replica_.clean_end.value());
@@ -149,18 +150,16 @@ void Following::SendAck() {
   if (IsThrottled() && !rate.IsReady(now)) {
     return replica_.look_at(std::min(rate.ReadyAt(), now + kLookAgain));
   }
-  node::v1::FromFollower message;
-  auto* ack = message.mutable_ack();
-  PutId(replica_.id, ack);
-  ack->set_leader_epoch(held_ack_->leader_epoch.value());
-  ack->set_appended(held_ack_->appended.value());
-  ack->set_flushed(held_ack_->flushed.value());
-  ack->set_log_start(replica_.log->start().value());
-  ack->set_clean_end(replica_.clean_end.value());
   corrupt_end_told_ = CorruptEndOf(*replica_.log);
-  ack->set_corrupt_end(corrupt_end_told_.value());
   clean_end_told_ = replica_.clean_end;
-  if (connected_) streams_->Send(*connected_, std::move(message));
+  const Ack ack{.partition = replica_.id,
+                .epoch = held_ack_->leader_epoch,
+                .appended = held_ack_->appended,
+                .flushed = held_ack_->flushed,
+                .log_start = replica_.log->start(),
+                .clean_end = clean_end_told_,
+                .corrupt_end = corrupt_end_told_};
+  if (connected_) streams_->Acknowledge(*connected_, ack);
   held_ack_.reset();
 }
 
@@ -188,24 +187,27 @@ void Following::OnStreamEnded() {
   replica_.settle();
 }
 
-void Following::OnLeaderMessage(const node::v1::FromLeader& message, Bytes records) {
+void Following::OnEntry(const FeedEntry& entry, Bytes records) {
+  if (replica_.failure || replica_.is_busy()) return;
+  if (records.empty() || Append(entry, std::move(records))) HearNews(entry.follow, entry.news);
+  replica_.settle();
+}
+
+void Following::OnLeaderMessage(const node::v1::FromLeader& message) {
   using node::v1::FromLeader;
   if (replica_.failure || replica_.is_busy()) return;
   replica::Replica& rules = *replica_.rules;
   const Instant now = replica_.Now();
   switch (message.body_case()) {
-    case FromLeader::kData:
-      OnData(message.data(), std::move(records));
-      break;
     case FromLeader::kHighWatermark: {
       const auto& told = message.high_watermark();
-      rules.LeaderHighWatermark(LeaderEpoch(told.leader_epoch()), told.follow_id(),
-                                Offset(told.high_watermark()));
+      const FollowName follow{replica_.id, LeaderEpoch(told.leader_epoch()), told.follow_id()};
+      HearNews(follow, {.high_watermark = Offset(told.high_watermark()),
+                        .log_start = Offset(told.log_start()),
+                        .clean_everywhere = Offset(told.clean_everywhere())});
       if (told.has_committed_end()) {
-        rules.LeaderCommittedEnd(LeaderEpoch(told.leader_epoch()), told.follow_id(),
-                                 Offset(told.committed_end()));
+        rules.LeaderCommittedEnd(follow.epoch, follow.follow_id, Offset(told.committed_end()));
       }
-      HearNews(told);
       if (told.asks_for_ack()) {
         rules.AcksWanted(now);
         AckAnew();
@@ -235,42 +237,40 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message, Bytes recor
                           Offset(told.log_start()), now);
       break;
     }
-    case FromLeader::BODY_NOT_SET:
+    default:
       break;
   }
   replica_.settle();
 }
 
-void Following::OnData(const node::v1::Data& data, Bytes records) {
+bool Following::Append(const FeedEntry& entry, Bytes records) {
   const Instant now = replica_.Now();
-  const LeaderEpoch epoch(data.leader_epoch());
-  const Offset begin(data.offset());
-  if (!replica_.rules->TakesData(epoch, data.follow_id(), begin, now)) return;
+  const LeaderEpoch epoch = entry.follow.epoch;
+  if (!replica_.rules->TakesData(epoch, entry.follow.follow_id, entry.offset, now)) return false;
   const auto size = static_cast<int64_t>(records.size());
   const uint64_t stored_size = log::StoredSizeOf(records.view());
   Answer<void> appended = replica_.log->AppendAsFollower(std::move(records), epoch);
   if (!appended) {
     LOG(WARNING) << replica_.id << " refuses what its leader sent: " << appended.error();
     replica_.rules->DataRefused(now);
-    return;
+    return false;
   }
-  replica_.unwritten.Add({.begin = begin, .end = replica_.log->end(), .charge = size});
+  replica_.unwritten.Add({.begin = entry.offset, .end = replica_.log->end(), .charge = size});
   streams_->Hold(*connected_, size);
   DiskRoom* const room = replica_.home.room;
   if (room != nullptr) room->TakeFollowed(stored_size);
   if (IsThrottled()) streams_->throttle().Take(size, now);
   replica_.LocalMoved();
-  replica_.rules->LeaderHighWatermark(epoch, data.follow_id(), Offset(data.high_watermark()));
-  HearNews(data);
+  return true;
 }
 
-template <class News>
-void Following::HearNews(const News& news) {
-  if (replica_.shared_epoch() != LeaderEpoch(news.leader_epoch()) || replica_.leading) return;
-  replica_.leader_start = Offset(news.log_start());
-  replica_.leader_start_epoch = LeaderEpoch(news.leader_epoch());
+void Following::HearNews(const FollowName& follow, const LeaderNews& news) {
+  replica_.rules->LeaderHighWatermark(follow.epoch, follow.follow_id, news.high_watermark);
+  if (replica_.shared_epoch() != follow.epoch || replica_.leading) return;
+  replica_.leader_start = news.log_start;
+  replica_.leader_start_epoch = follow.epoch;
   FollowStart();
-  replica_.clean_everywhere = std::max(replica_.clean_everywhere, Offset(news.clean_everywhere()));
+  replica_.clean_everywhere = std::max(replica_.clean_everywhere, news.clean_everywhere);
 }
 
 void Following::FollowStart() {

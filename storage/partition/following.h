@@ -56,11 +56,11 @@ class Following final : private Follower {
  private:
   void OnStreamOpened() override;
   void OnStreamEnded() override;
-  void OnLeaderMessage(const node::v1::FromLeader& header, Bytes records) override;
-  void OnData(const node::v1::Data& data, Bytes records);
-  // Of Data and of HighWatermark.
-  template <class News>
-  void HearNews(const News& news);
+  void OnEntry(const FeedEntry& entry, Bytes records) override;
+  void OnLeaderMessage(const node::v1::FromLeader& message) override;
+  // Returns false if the records do not continue the log.
+  bool Append(const FeedEntry& entry, Bytes records);
+  void HearNews(const FollowName& follow, const LeaderNews& news);
 
   StreamKey KeyFor(NodeId leader) const;
   void SendAck();

@@ -7,9 +7,12 @@
 #include <memory>
 #include <vector>
 
+#include "common/codec/payload.h"
 #include "proto/node/replication.pb.h"
+#include "storage/partition/frames/ack_frame.h"
 #include "storage/partition/leader_feeds.h"
 #include "storage/partition/lone_replica_fixture.h"
+#include "storage/partition/proto_ids.h"
 
 namespace weir::partition {
 namespace {
@@ -65,7 +68,8 @@ TEST_F(FollowingTest, RetriesADeadLeaderLessOftenForManyPartitions) {
   struct Counting : Follower {
     void OnStreamOpened() override {}
     void OnStreamEnded() override { ++failures; }
-    void OnLeaderMessage(const node::v1::FromLeader&, Bytes) override {}
+    void OnEntry(const FeedEntry&, Bytes) override {}
+    void OnLeaderMessage(const node::v1::FromLeader&) override {}
     int failures = 0;
   } follower;
   constexpr int kPartitions = 10'000;
@@ -82,6 +86,56 @@ TEST_F(FollowingTest, TellsItsLeaderWhatItHas) {
   Acknowledge(3);
   Acknowledge(5);
   EXPECT_EQ(acknowledged(), (std::vector<int64_t>{3, 5}));
+}
+
+TEST_F(FollowingTest, SendsTheAcksOfOneTurnAsOneFrameBeforeALaterMessage) {
+  node::v1::FromLeader accepted;
+  PutId(replica.id, accepted.mutable_high_watermark());
+  accepted.mutable_high_watermark()->set_takes_frames(true);
+  leaders_end->Send({Bytes::FromString(accepted.SerializeAsString())});
+  Rest();
+  const StreamKey key{kLeader};
+  std::vector<Ack> acks;
+  for (int i = 0; i < 20; ++i) acks.push_back({.partition = {replica.id.topic, PartitionIndex(i)}});
+  for (const Ack& ack : acks) streams.Acknowledge(key, ack);
+  Rest();
+  ASSERT_EQ(heard.size(), 1u);
+  EXPECT_EQ(DecodeAckFrame(heard[0]), std::optional(acks));
+
+  streams.Acknowledge(key, acks[0]);
+  following.Leave();
+  Rest();
+  ASSERT_EQ(heard.size(), 3u);
+  EXPECT_TRUE(heard[1].has_frame());
+  EXPECT_TRUE(heard[2].has_unfollow());
+}
+
+TEST_F(FollowingTest, TakesTheDataOfTheLastReleaseAsAnEntry) {
+  struct Recording : Follower {
+    void OnStreamOpened() override {}
+    void OnStreamEnded() override {}
+    void OnEntry(const FeedEntry& entry, Bytes records) override { got = {entry, records}; }
+    void OnLeaderMessage(const node::v1::FromLeader&) override {}
+    ReceivedEntry got;
+  } follower;
+  const PartitionId id{replica.id.topic, PartitionIndex(1)};
+  streams.Subscribe({kLeader}, id, &follower);
+  node::v1::FromLeader message;
+  node::v1::Data& data = *message.mutable_data();
+  PutId(id, &data);
+  data.set_leader_epoch(2);
+  data.set_follow_id(3);
+  data.set_offset(7);
+  data.set_high_watermark(6);
+  data.set_log_start(4);
+  data.set_clean_everywhere(5);
+  leaders_end->Send(codec::WithPayload(message, node::v1::FromLeader::kRecordsFieldNumber,
+                                       Bytes::FromString("batches")));
+  Rest();
+  EXPECT_EQ(follower.got.entry,
+            (FeedEntry{{id, LeaderEpoch(2), 3}, Offset(7), {Offset(6), Offset(4), Offset(5)}}));
+  EXPECT_EQ(follower.got.records.view(), "batches");
+  streams.Unsubscribe({kLeader}, id, {});
 }
 
 TEST_F(FollowingTest, HoldsAnAcknowledgementBackWhileThrottled) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <unordered_map>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -17,6 +18,9 @@
 #include "storage/partition/feed.h"
 #include "storage/partition/feed_messages.h"
 #include "storage/partition/feed_pump.h"
+#include "storage/partition/feed_sender.h"
+#include "storage/partition/frames/ack_frame.h"
+#include "storage/partition/legacy_messages.h"
 #include "storage/partition/partition.h"
 #include "storage/partition/proto_ids.h"
 
@@ -99,7 +103,7 @@ class StreamFeed : public Feed {
 class FeedStream : public host::StreamEvents, public std::enable_shared_from_this<FeedStream> {
  public:
   FeedStream(std::shared_ptr<LeaderFeeds::Shared> shared, std::shared_ptr<host::Stream> stream)
-      : shared_(std::move(shared)), stream_(std::move(stream)) {
+      : shared_(std::move(shared)), sender_(shared_->host.strand, std::move(stream)) {
     shared_->streams += shared_->shards;
     shared_->open_streams.push_back(this);
   }
@@ -124,23 +128,22 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
   void Follow(const node::v1::Follow& follow);
   void AnswerFollow(const FollowName& name, const replica::FollowRequest& request);
   void ResumeAll();
-  void Ack(const node::v1::Ack& ack);
+  void HearAcks(const FromFollower& frame);
+  void HearAck(const Ack& ack);
   void Unfollow(const PartitionId& id, replica::UnfollowReason reason);
-  void End(host::CallStatus status);
+  void End(host::CallStatus status) { sender_.Finish(std::move(status)); }
 
   Partition* FindLeading(const PartitionId& id) const;
-  void Send(const FromLeader& message);
 
   const std::shared_ptr<LeaderFeeds::Shared> shared_;
-  // Null after the end.
-  std::shared_ptr<host::Stream> stream_;
+  FeedSender sender_;
   // Who follows; none until the first message.
   NodeId node_ = kNoNode;
-  std::map<PartitionId, std::shared_ptr<Feed>> feeds_;
+  std::unordered_map<PartitionId, std::shared_ptr<Feed>> feeds_;
   std::map<PartitionId, DeferredFollow> deferred_;
   host::DeadlineTimer deferred_timer_{shared_->host.strand, [this] { ResumeAll(); }};
-  FeedPump pump_{shared_->host,      stream_,      shared_->find, &shared_->streams,
-                 &shared_->throttle, shared_->sent};
+  FeedPump pump_{shared_->host,     &sender_,           shared_->find,
+                 &shared_->streams, &shared_->throttle, shared_->sent};
 };
 
 void StreamFeed::OnAckWanted() {
@@ -160,13 +163,8 @@ int64_t StreamFeed::QueueProgress() const {
   return stream ? stream->QueueProgress(*this) : 0;
 }
 
-void FeedStream::End(host::CallStatus status) {
-  if (stream_) stream_->Finish(std::move(status));
-}
-
 void FeedStream::OnEnd(host::CallStatus) {
-  stream_.reset();
-  pump_.Close();
+  sender_.Close();
   deferred_.clear();
   for (auto& [id, feed] : std::exchange(feeds_, {})) {
     Partition* partition = shared_->find(id);
@@ -197,7 +195,7 @@ bool FeedStream::Introduce(const FromFollower& message) {
 }
 
 void FeedStream::OnMessage(Bytes bytes) {
-  if (!stream_) return;
+  if (!sender_.is_open()) return;
   FromFollower message;
   if (!codec::ParseMessage(bytes.view(), &message)) {
     return End({host::StatusCode::kInvalidArgument, "not a FromFollower", ""});
@@ -207,8 +205,11 @@ void FeedStream::OnMessage(Bytes bytes) {
   switch (message.body_case()) {
     case FromFollower::kFollow:
       return Follow(message.follow());
+    case FromFollower::kFrame:
+      return HearAcks(message);
     case FromFollower::kAck:
-      return Ack(message.ack());
+      if (const auto ack = EntryOf(message.ack())) HearAck(*ack);
+      return;
     case FromFollower::kUnfollow:
       if (auto id = IdOf(message.unfollow())) {
         Unfollow(*id, {.has_left = !message.unfollow().is_closing(),
@@ -228,6 +229,7 @@ Partition* FeedStream::FindLeading(const PartitionId& id) const {
 void FeedStream::Follow(const node::v1::Follow& follow) {
   auto id = IdOf(follow);
   if (!id) return End({host::StatusCode::kInvalidArgument, "a topic id has 16 bytes", ""});
+  if (follow.takes_frames()) sender_.UseFrames();
   const FollowName name{*id, LeaderEpoch(follow.leader_epoch()), follow.follow_id()};
   if (auto earlier = feeds_.extract(*id); !earlier.empty()) pump_.End(*earlier.mapped());
   deferred_.erase(*id);
@@ -264,7 +266,8 @@ void FeedStream::ResumeAll() {
 void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowRequest& request) {
   const PartitionId& id = name.partition;
   if (Partition* local = shared_->find(id); local && local->feeds().YieldsTo(request)) {
-    return Send(RefusedMessage(name, ErrorCode::kLeaderNotAvailable, local->log()->start()));
+    return sender_.Send(
+        RefusedMessage(name, ErrorCode::kLeaderNotAvailable, local->log()->start()));
   }
   Partition* partition = FindLeading(id);
   if ((!partition || partition->leading() < name.epoch) && shared_->may_lead(id, name.epoch)) {
@@ -272,32 +275,35 @@ void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowReque
     deferred_.emplace(id, DeferredFollow{name, request});
     return;
   }
-  if (!partition) return Send(RefusedMessage(name, ErrorCode::kNotLeaderOrFollower, Offset(0)));
+  if (!partition)
+    return sender_.Send(RefusedMessage(name, ErrorCode::kNotLeaderOrFollower, Offset(0)));
 
   auto feed = std::make_shared<StreamFeed>(weak_from_this(), node_, name, request.offset);
   const replica::FollowAnswer answer = partition->feeds().Follow(request, feed);
   if (auto* refused = std::get_if<replica::Refused>(&answer)) {
-    return Send(RefusalOf(*partition, name, refused->code));
+    return sender_.Send(RefusalOf(*partition, name, refused->code));
   }
   if (auto* diverging = std::get_if<replica::Diverging>(&answer)) {
-    return Send(DivergingMessage(name, diverging->epoch, diverging->end));
+    return sender_.Send(DivergingMessage(name, diverging->epoch, diverging->end));
   }
   feeds_[id] = feed;
   pump_.Begin(*feed, *partition);
 }
 
-void FeedStream::Ack(const node::v1::Ack& ack) {
-  auto id = IdOf(ack);
-  auto found = id ? feeds_.find(*id) : feeds_.end();
-  if (found == feeds_.end() || found->second->name.epoch != LeaderEpoch(ack.leader_epoch())) return;
+void FeedStream::HearAcks(const FromFollower& frame) {
+  const auto acks = DecodeAckFrame(frame);
+  if (!acks) return End({host::StatusCode::kInvalidArgument, "not a frame of acks", ""});
+  for (const Ack& ack : *acks) HearAck(ack);
+}
+
+void FeedStream::HearAck(const Ack& ack) {
+  const auto found = feeds_.find(ack.partition);
+  if (found == feeds_.end() || found->second->name.epoch != ack.epoch) return;
   const std::shared_ptr<Feed> feed = found->second;
-  Partition* partition = FindLeading(*id);
-  if (partition) {
-    partition->feeds().Acked(node_, feed.get(), Offset(ack.appended()), Offset(ack.flushed()),
-                             Offset(ack.log_start()), Offset(ack.clean_end()),
-                             Offset(ack.corrupt_end()));
+  if (Partition* partition = FindLeading(ack.partition)) {
+    partition->feeds().Acked(node_, feed.get(), ack);
   }
-  pump_.Acknowledged(*feed, Offset(ack.appended()));
+  pump_.Acknowledged(*feed, ack.appended);
 }
 
 void FeedStream::Unfollow(const PartitionId& id, replica::UnfollowReason reason) {
@@ -315,11 +321,7 @@ void FeedStream::Stopped(const Feed& feed) {
   const auto held = std::move(found->second);
   feeds_.erase(found);
   pump_.End(*held);
-  Send(RefusedMessage(held->name, ErrorCode::kNotLeaderOrFollower, Offset(0)));
-}
-
-void FeedStream::Send(const FromLeader& message) {
-  if (stream_) stream_->Send({Bytes::FromString(message.SerializeAsString())});
+  sender_.Send(RefusedMessage(held->name, ErrorCode::kNotLeaderOrFollower, Offset(0)));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include "proto/node/replication.pb.h"
 #include "storage/partition/cluster_fixture.h"
+#include "storage/partition/frames/ack_frame.h"
 #include "tests/fuzz/target.h"
 
 namespace weir::fuzz {
@@ -53,6 +54,7 @@ std::string Follow(int32_t node, int32_t epoch, int64_t offset) {
   follow.set_offset(offset);
   follow.set_last_epoch(offset == 0 ? -1 : epoch);
   follow.set_follow_id(1);
+  follow.set_takes_frames(epoch == 0);
   return message.SerializeAsString();
 }
 
@@ -65,6 +67,15 @@ std::string Ack(int32_t epoch, int64_t end) {
   return message.SerializeAsString();
 }
 
+std::string AckFrame(int64_t first_end, int64_t second_end) {
+  const PartitionId id{*TopicId::FromBytes(kTopic), PartitionIndex(0)};
+  partition::AckFrame frame;
+  for (const int64_t end : {first_end, second_end}) {
+    frame.Add({id, LeaderEpoch(0), Offset(end), Offset(end)});
+  }
+  return frame.Take().SerializeAsString();
+}
+
 }  // namespace
 
 Target MakeTarget() {
@@ -73,6 +84,7 @@ Target MakeTarget() {
   return {.seeds = {Framed({Follow(2, 0, 0), Ack(0, 1), unfollow.SerializeAsString()}),
                     Framed({Follow(2, 1, 0), Ack(1, 1), Ack(1, 1)}),
                     Framed({Follow(2, 0, 1), Ack(0, INT64_MAX), Ack(0, -5)}),
+                    Framed({Follow(2, 0, 0), AckFrame(0, 1), AckFrame(INT64_MAX, -5)}),
                     Framed({Follow(9, 0, 0), Ack(0, 1)}),
                     Framed({Follow(2, 0, INT64_MAX), Follow(2, 0, 0)})},
           .feed = Feed,

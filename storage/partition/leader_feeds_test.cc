@@ -13,6 +13,7 @@
 #include "common/codec/payload.h"
 #include "proto/node/replication.pb.h"
 #include "storage/partition/cluster_fixture.h"
+#include "storage/partition/frames/ack_frame.h"
 #include "storage/partition/proto_ids.h"
 
 namespace weir::partition {
@@ -78,17 +79,13 @@ class Feeds : public testing::Test {
     follow->set_last_epoch(last_epoch);
     follow->set_flushed(offset);
     follow->set_follow_id(77);
+    follow->set_takes_frames(true);
     return message;
   }
   void Acknowledge(int64_t end) {
-    FromFollower message;
-    auto* ack = message.mutable_ack();
-    const PartitionId& id = cluster.node(1).partition.id();
-    ack->set_topic_id(id.topic.ToBytes());
-    ack->set_partition(id.index.value());
-    ack->set_leader_epoch(cluster.record().leader_epoch.value());
-    ack->set_appended(end);
-    Send(message);
+    AckFrame frame;
+    frame.Add({cluster.node(1).partition.id(), cluster.record().leader_epoch, Offset(end)});
+    Send(frame.Take());
   }
   void Send(const FromFollower& message) { SendBytes(message.SerializeAsString()); }
   void SendBytes(std::string bytes) { stream->Send({Bytes::FromString(std::move(bytes))}); }
@@ -114,6 +111,25 @@ TEST_F(Feeds, AFollowIsAnsweredAtOnceAndThenFed) {
   Listen();
   EXPECT_EQ(heard->values.back(), "d");
   EXPECT_TRUE(IsOpen());
+}
+
+TEST_F(Feeds, AFollowerOfTheLastReleaseGetsNoFramesAndJoinsTheIsr) {
+  cluster.Unfence(2);
+  FromFollower follow = Following(1, 0);
+  follow.mutable_follow()->clear_takes_frames();
+  follow.mutable_follow()->set_node_epoch(cluster.record().replicas.at(NodeId(2)).epoch.value());
+  Send(follow);
+  Listen();
+  EXPECT_EQ(heard->values, (std::vector<std::string>{"b", "c"}));
+  EXPECT_EQ(heard->messages.back().data().offset(), 1);
+  FromFollower ack;
+  PutId(cluster.node(1).partition.id(), ack.mutable_ack());
+  ack.mutable_ack()->set_appended(3);
+  ack.mutable_ack()->set_flushed(3);
+  Send(ack);
+  Listen();
+  EXPECT_TRUE(cluster.record().isr.contains(NodeId(2)));
+  for (const FromLeader& message : heard->messages) EXPECT_FALSE(message.has_frame());
 }
 
 TEST_F(Feeds, WhatFollowsBeyondTheEndHearsWhereItParts) {
@@ -267,8 +283,10 @@ TEST_F(Feeds, WhatIsNoMessageEndsTheStream) {
   short_topic.mutable_follow()->set_topic_id("short");
   FromFollower negative = Following(0, -1);
   negative.set_node_id(-3);
+  FromFollower short_frame = Following(0, -1);
+  short_frame.set_frame("short");
   for (const std::string& bytes : {std::string("\xff\xff\xff"), short_topic.SerializeAsString(),
-                                   negative.SerializeAsString()}) {
+                                   negative.SerializeAsString(), short_frame.SerializeAsString()}) {
     Open();
     SendBytes(bytes);
     Listen();

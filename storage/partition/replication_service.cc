@@ -10,6 +10,7 @@
 #include "common/codec/message.h"
 #include "common/host/relay.h"
 #include "proto/node/replication.pb.h"
+#include "storage/partition/frames/ack_frame.h"
 #include "storage/partition/healer.h"
 #include "storage/partition/leader_feeds.h"
 #include "storage/partition/proto_ids.h"
@@ -34,6 +35,7 @@ std::optional<PartitionId> PartitionOf(const FromFollower& message) {
       return IdOf(message.ack());
     case FromFollower::kUnfollow:
       return IdOf(message.unfollow());
+    case FromFollower::kFrame:
     case FromFollower::BODY_NOT_SET:
       return std::nullopt;
   }
@@ -99,6 +101,7 @@ class FollowerArrival : public host::StreamEvents {
     const bool is_new = !routes_.contains(shard);
     if (is_new) routes_.emplace(shard, Open(shards_->all[shard]));
     if (is_new || has_credit) Introduce();
+    if (message.has_frame()) return RouteAcks(message);
     routes_.at(shard).events->OnMessage(std::move(bytes));
   }
 
@@ -125,12 +128,29 @@ class FollowerArrival : public host::StreamEvents {
     std::shared_ptr<SubStream> stream;
     std::shared_ptr<host::StreamEvents> events;
     bool is_local = false;
+    // It is empty between two messages.
+    AckFrame acks = {};
   };
 
   // Any shard can handle a message that names no partition.
   size_t ShardFor(const FromFollower& message) const {
     if (const auto partition = PartitionOf(message)) return shards_->shard_of(*partition);
     return routes_.empty() ? 0 : routes_.begin()->first;
+  }
+
+  // Each shard gets one frame. A shard without a route has no feed to acknowledge.
+  void RouteAcks(const FromFollower& frame) {
+    const auto acks = DecodeAckFrame(frame);
+    if (!acks) {
+      return stream_->Finish({host::StatusCode::kInvalidArgument, "not a frame of acks", ""});
+    }
+    for (const Ack& ack : *acks) {
+      const auto route = routes_.find(shards_->shard_of(ack.partition));
+      if (route != routes_.end()) route->second.acks.Add(ack);
+    }
+    for (auto& [shard, route] : routes_) {
+      if (!route.acks.empty()) route.events->OnMessage(Serialized(route.acks.Take()));
+    }
   }
 
   Route Open(const ReplicationShard& shard) {

@@ -11,6 +11,7 @@
 
 #include "common/codec/message.h"
 #include "proto/node/replication.pb.h"
+#include "storage/partition/frames/ack_frame.h"
 #include "storage/partition/leader_feeds.h"
 #include "storage/partition/proto_ids.h"
 #include "tests/sim/world.h"
@@ -28,6 +29,10 @@ struct RecordedStream : host::StreamEvents {
     if (received++ == 0) follower = message.node_id();
     if (message.credit_bytes() > 0) credit_bytes = message.credit_bytes();
     if (message.has_follow()) partitions.push_back(message.follow().partition());
+    if (!message.has_frame()) return;
+    std::vector<int>& acked = frames.emplace_back();
+    const auto acks = DecodeAckFrame(message);
+    for (const Ack& ack : acks.value()) acked.push_back(ack.partition.index.value());
   }
   void OnDrained() override { ++drains; }
   void OnEnd(host::CallStatus /*status*/) override { has_ended = true; }
@@ -37,6 +42,8 @@ struct RecordedStream : host::StreamEvents {
   int follower = 0;
   int64_t credit_bytes = 0;
   std::vector<int> partitions;
+  // The partitions of each frame.
+  std::vector<std::vector<int>> frames;
   int drains = 0;
   bool has_ended = false;
 };
@@ -114,6 +121,20 @@ TEST_F(FollowerRouting, DividesTheCreditAmongTheShardsInUse) {
   more.set_credit_bytes(900);
   Follow(0, more);
   for (const auto& served : served_) EXPECT_EQ(served->credit_bytes, 300);
+}
+
+TEST_F(FollowerRouting, GivesEachShardItsAcksInOneFrame) {
+  FollowFirst(0, 600);
+  Follow(1);
+  AckFrame frame;
+  for (const int partition : {0, 1, 2, 3, 4}) {
+    frame.Add({.partition = {TopicId(Uuid::FromRandom(1, 2)), PartitionIndex(partition)}});
+  }
+  Send(*follower_, frame.Take());
+  using Frames = std::vector<std::vector<int>>;
+  EXPECT_EQ(served_[0]->frames, (Frames{{0, 3}}));
+  EXPECT_EQ(served_[1]->frames, (Frames{{1, 4}}));
+  EXPECT_EQ(served_[2], nullptr);
 }
 
 TEST_F(FollowerRouting, ReportsADrainOnlyToTheShardThatSent) {

@@ -150,6 +150,7 @@ const std::vector<std::string>& PureFolders() {
       "storage/features/schemas/core",
       "storage/features/schemas/rest/protocol",
       "storage/features/schemas/validation/core",
+      "storage/partition/frames",
       "storage/replica",
       "storage/features/search/core",
       "storage/features/routes/core",
