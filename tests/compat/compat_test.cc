@@ -29,6 +29,10 @@ std::string Upgraded(const Step& recorded, const std::string& level) {
     step.replace(static_cast<size_t>(found.position(2)), static_cast<size_t>(found.length(2)),
                  level);
   }
+  // Partitions are listed by topic id. The session's own topic gets a random one, and its two
+  // partitions may come before those that were recorded.
+  static const std::regex first_page(R"((/ListPartitions \{"parent": "topics/-", "pageSize":) 2)");
+  step = std::regex_replace(step, first_page, "$1 4");
   return step.starts_with("$ weir config set ") && !step.contains(" --yes") ? step + " --yes"
                                                                             : step;
 }
