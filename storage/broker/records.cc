@@ -7,6 +7,7 @@
 
 #include "common/base/gathered.h"
 #include "common/host/endpoint.h"
+#include "storage/broker/replicas/partitions.h"
 
 namespace weir::broker {
 namespace {
@@ -226,6 +227,14 @@ Records::FetchTicket Records::Fetch(const Caller& caller, const FetchCommand& co
 void Records::CancelFetch(const FetchTicket& ticket) {
   At(ticket->keeper,
      [ticket](KeptRecords& records) { records.CancelFetch(ticket->partition, ticket->id); });
+}
+
+void Records::Watch(const PartitionId& id, partition::StandingWatch watch) {
+  At(keeper_of_(id), [id, watch = std::move(watch)](KeptRecords& records) mutable {
+    partition::Partition* here = records.partitions().Find(id);
+    if (here == nullptr) return watch.Fire();
+    here->watches().Watch(std::move(watch));
+  });
 }
 
 void Records::Offsets(const Caller&, const PartitionId& id,

@@ -19,6 +19,7 @@
 #include "storage/broker/memory/memory_room.h"
 #include "storage/broker/memory/records_bounds.h"
 #include "storage/broker/memory/waiting_room.h"
+#include "storage/partition/standing_watch.h"
 #include "storage/traffic/traffic.h"
 
 namespace weir::broker {
@@ -71,6 +72,8 @@ class Records {
                     Callback<void()> let_go = nullptr);
   // Nobody waits for the answer any more.
   void CancelFetch(const FetchTicket& ticket);
+  // As in partition::Watches. It fires at once if this node lacks the partition.
+  void Watch(const PartitionId& partition, partition::StandingWatch watch);
   void Offsets(const Caller& caller, const PartitionId& partition,
                Callback<void(Answer<partition::OffsetsOutcome>)> done);
   // As in partition::LeaderOffsets.

@@ -28,7 +28,8 @@ constexpr Duration kSlotHeldMax = std::chrono::milliseconds(5);
 class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
  public:
   DelayedFetch(host::Host host, Records& records, std::shared_ptr<const WideFetch> fetch,
-               Callback<void(FetchAnswers)> done, std::function<void()> let_go);
+               Callback<void(FetchAnswers)> done, std::function<void()> let_go,
+               std::function<void(bool)> waits);
   ~DelayedFetch() { StopWatching(); }
 
   void Inspect(FetchPacer::Slot slot = nullptr);
@@ -65,6 +66,7 @@ class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
   }
 
   void Inspected(size_t share, FetchAnswers answers);
+  void InspectedAll();
   void ReleaseSlot();
   void ReadOn();
   void Read(const std::vector<FetchPlan::Read>& reads, Duration memory_wait);
@@ -84,6 +86,7 @@ class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
   const Instant started_;
   Callback<void(FetchAnswers)> done_;
   const std::function<void()> let_go_;
+  const std::function<void(bool)> waits_;
   std::vector<Share> shares_;
   // Nothing while it waits.
   std::optional<Attempt> attempt_;
@@ -99,13 +102,15 @@ class DelayedFetch : public std::enable_shared_from_this<DelayedFetch> {
 
 DelayedFetch::DelayedFetch(host::Host host, Records& records,
                            std::shared_ptr<const WideFetch> fetch,
-                           Callback<void(FetchAnswers)> done, std::function<void()> let_go)
+                           Callback<void(FetchAnswers)> done, std::function<void()> let_go,
+                           std::function<void(bool)> waits)
     : host_(host),
       pacer_(records.fetch_pacer()),
       fetch_(std::move(fetch)),
       started_(host.clock.Now()),
       done_(std::move(done)),
-      let_go_([home = &host.strand, let_go = std::move(let_go)] { home->Post(let_go); }) {
+      let_go_([home = &host.strand, let_go = std::move(let_go)] { home->Post(let_go); }),
+      waits_(std::move(waits)) {
   std::vector<std::pair<Keeper, std::vector<uint32_t>>> owned;
   for (uint32_t place = 0; place < fetch_->parts.size(); ++place) {
     const Keeper keeper = records.KeeperFor(fetch_->parts[place].partition);
@@ -123,12 +128,14 @@ DelayedFetch::DelayedFetch(host::Host host, Records& records,
 // The slot ends with the inspection, so that a slow disk holds up no other fetch.
 void DelayedFetch::Inspect(FetchPacer::Slot slot) {
   is_watching_ = false;
+  if (waits_) waits_(false);
   host_.strand.Cancel(std::exchange(timer_, 0));
   attempt_.emplace(Attempt{.plan = FetchPlan(fetch_->max_bytes),
                            .answers = FetchAnswers(fetch_->parts.size()),
                            .share_of = std::vector<size_t>(fetch_->parts.size()),
                            .replies_missing = shares_.size(),
                            .slot = std::move(slot)});
+  if (shares_.empty()) return InspectedAll();
   if (attempt_->slot) {
     timer_ = host_.strand.RunAt(host_.clock.Now() + kSlotHeldMax,
                                 [self = shared_from_this()] { self->ReleaseSlot(); });
@@ -150,7 +157,10 @@ void DelayedFetch::Inspected(size_t share, FetchAnswers answers) {
     attempt_->answers[places[i]] = std::move(answers[i]);
     attempt_->share_of[places[i]] = share;
   }
-  if (--attempt_->replies_missing > 0) return;
+  if (--attempt_->replies_missing == 0) InspectedAll();
+}
+
+void DelayedFetch::InspectedAll() {
   ReleaseSlot();
   for (size_t place = 0; place < fetch_->parts.size(); ++place) {
     if (HasMore(place)) attempt_->plan.Add(place, fetch_->parts[place].max_bytes);
@@ -276,6 +286,7 @@ void DelayedFetch::Wait(size_t bytes, Instant until) {
   attempt_.reset();
   timer_ = host_.strand.RunAt(
       until, [self = shared_from_this()] { self->Wake(FetchPacer::Cause::kTimeout); });
+  if (waits_) waits_(true);
 }
 
 void DelayedFetch::Arrived(uint64_t wait, size_t bytes) {
@@ -316,14 +327,14 @@ size_t WaitingBytesOf(const WideFetch& fetch) {
 
 std::function<void()> FetchTogether(host::Host host, Records& records, const Caller&,
                                     std::shared_ptr<const WideFetch> fetch,
-                                    Callback<void(FetchAnswers)> done,
-                                    std::function<void()> let_go) {
-  if (fetch->parts.empty()) {
+                                    Callback<void(FetchAnswers)> done, std::function<void()> let_go,
+                                    std::function<void(bool)> waits) {
+  if (fetch->parts.empty() && !waits) {
     done({});
     return [] {};
   }
   auto delayed = std::make_shared<DelayedFetch>(host, records, std::move(fetch), std::move(done),
-                                                std::move(let_go));
+                                                std::move(let_go), std::move(waits));
   delayed->Inspect();
   return [weak = std::weak_ptr(delayed)] {
     if (auto waiting = weak.lock()) waiting->Abandon();

@@ -19,6 +19,26 @@ bool Watches::Watch(Offset offset, WatchSet& set, size_t place) {
   return true;
 }
 
+void Watches::Watch(StandingWatch watch) {
+  if (IsOutdated(watch)) return watch.Fire();
+  if (!standing_.empty() && standing_.front().seen != watch.seen) FireStanding();
+  // On a partition that never changes, nothing else removes those that their readers have ended.
+  if (standing_.size() == standing_.capacity()) {
+    std::erase_if(standing_, [](const StandingWatch& each) { return each.changed.expired(); });
+    standing_.reserve(2 * standing_.size());
+  }
+  standing_.push_back(std::move(watch));
+}
+
+bool Watches::IsOutdated(const StandingWatch& watch) const {
+  return !readable_.MayShow() ||
+         watch.seen != ShownRange{replica_.log_start(), replica_.rules->high_watermark()};
+}
+
+void Watches::FireStanding() {
+  for (const StandingWatch& watch : std::exchange(standing_, {})) watch.Fire();
+}
+
 bool Watches::IsDue(Offset offset, Isolation isolation) const {
   return !readable_.MayShow() || readable_.Prepare(offset, isolation);
 }
@@ -30,6 +50,7 @@ void Watches::Wake(Id id) {
 
 void Watches::Review() {
   if (!readable_.MayShow()) return WakeAll();
+  if (!standing_.empty() && IsOutdated(standing_.front())) FireStanding();
   // Also where nobody watches: it may fall, and come back.
   const Offset end = readable_.end(Isolation::kUncommitted);
   if (std::exchange(told_to_, end) == end) return;
@@ -41,6 +62,7 @@ void Watches::ReviewAll() {
 }
 
 void Watches::WakeAll() {
+  FireStanding();
   WakeThose([](Offset, Isolation) { return true; });
 }
 

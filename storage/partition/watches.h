@@ -7,9 +7,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <vector>
 
 #include "common/base/callback.h"
 #include "storage/partition/readable.h"
+#include "storage/partition/standing_watch.h"
 #include "storage/partition/watch_set.h"
 
 namespace weir::partition {
@@ -25,7 +27,9 @@ class Watches {
   Id Watch(Offset offset, Callback<void()> changed, Isolation isolation = Isolation::kUncommitted);
   // The same for entry `place` of a set. False: it is due already, and is not watched.
   bool Watch(Offset offset, WatchSet& set, size_t place);
-  size_t count() const { return watches_.size() + of_sets_.size(); }
+  // It fires once, when the shown range is not the one that it has seen, or reads are refused.
+  void Watch(StandingWatch watch);
+  size_t count() const { return watches_.size() + of_sets_.size() + standing_.size(); }
   // Nobody is told any more. One that was told is ignored.
   void Unwatch(Id id) { watches_.erase(id); }
 
@@ -44,6 +48,8 @@ class Watches {
   };
   bool IsDue(Offset offset, Isolation isolation) const;
   void Wake(Id id);
+  bool IsOutdated(const StandingWatch& watch) const;
+  void FireStanding();
   template <class Which>
   void WakeThose(Which which);
 
@@ -51,6 +57,8 @@ class Watches {
   const Readable readable_;
   std::map<Id, Watcher> watches_;
   WatchList of_sets_;
+  // Invariant: they have all seen the same range.
+  std::vector<StandingWatch> standing_;
   Id last_ = 0;
   // The high watermark at the last review; the last stable offset moves with it alone.
   Offset told_to_;

@@ -95,14 +95,14 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
         .rack = std::string(request.rack_id),
         .isolation = request.isolation_level != 0 ? partition::Isolation::kCommitted
                                                   : partition::Isolation::kUncommitted};
-    fetch.parts = AdmitWanted();
-    // Whoever names a topic that is not there, or is denied, is told so at once.
-    const bool all_known = refused_.empty();
-    if (!all_known || request.min_bytes <= 0) fetch.max_wait = {};
-    if (all_known && !Park(fetch))
-      backoff_ = std::min(std::exchange(fetch.max_wait, {}), kBackoffMax);
-    if (broker_.access->is_enforcing()) WatchAcls();
-    Start(std::move(fetch));
+    if (request.min_bytes <= 0) fetch.max_wait = {};
+    deadline_ = broker_.host.clock.Now() + fetch.max_wait;
+    if (round_.omits_idle) {
+      round_.WhenReady([weak = weak_from_this()] {
+        if (const auto self = weak.lock()) self->AddReadySoon();
+      });
+    }
+    AdmitAndStart(std::move(fetch));
   }
 
  private:
@@ -112,16 +112,69 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
     ErrorCode code;
   };
 
+  void AdmitAndStart(broker::WideFetch fetch) {
+    fetch.parts = AdmitWanted();
+    // Whoever names a topic that is not there, or is denied, is told so at once.
+    if (!refused_.empty()) {
+      fetch.max_wait = {};
+    } else if (!Park(fetch)) {
+      backoff_ = std::min(std::exchange(fetch.max_wait, {}), kBackoffMax);
+    }
+    if (broker_.access->is_enforcing()) WatchAcls();
+    Start(std::move(fetch));
+  }
+
   void Start(broker::WideFetch fetch) {
     fetch_ = std::make_shared<const broker::WideFetch>(std::move(fetch));
+    std::function<void(bool)> waits;
+    if (round_.omits_idle) {
+      // The fetch holds this for as long as it can call.
+      waits = [this](bool is_waiting) {
+        is_waiting_ = is_waiting;
+        AddReadySoon();
+      };
+    }
     auto stop = broker::FetchTogether(
         broker_.host, *broker_.records, call_->caller(), fetch_,
         [self = shared_from_this()](broker::FetchAnswers answers) {
           self->Answer(std::move(answers));
         },
-        DropSlowReader(call_->peer()));
-    if (while_watching_acls_) stop_ = stop;
+        DropSlowReader(call_->peer()), std::move(waits));
+    if (while_watching_acls_ || round_.omits_idle) stop_ = stop;
     while_heard_ = call_->peer()->WhenGone(std::move(stop));
+  }
+
+  void Stop() {
+    is_waiting_ = false;
+    stop_();
+  }
+
+  // Only a fetch that waits is started again, so no read is wasted. The others that become ready in
+  // this turn are added too.
+  void AddReadySoon() {
+    if (!is_waiting_ || !round_.HasReady()) return;
+    broker_.host.strand.Post([weak = weak_from_this()] {
+      const std::shared_ptr<Fetching> self = weak.lock();
+      if (self && self->is_waiting_ && self->round_.HasReady()) self->AddReady();
+    });
+  }
+
+  void AddReady() {
+    Stop();
+    round_.AddReady();
+    broker::WideFetch fetch = *fetch_;
+    fetch.max_wait = std::max(deadline_ - broker_.host.clock.Now(), Duration::zero());
+    AdmitAndStart(std::move(fetch));
+  }
+
+  // The refused partitions have a place in the round, and no part in the fetch.
+  void Watch(const std::vector<FetchSessions::Idle>& idle) {
+    for (const auto& [place, log_start, high_watermark, changed] : idle) {
+      const auto refused = std::ranges::lower_bound(refused_, place, {}, &Refused::place);
+      const size_t part = place - static_cast<size_t>(refused - refused_.begin());
+      broker_.records->Watch(fetch_->parts[part].partition,
+                             {{log_start, high_watermark}, &broker_.host.strand, changed});
+    }
   }
 
   // Authorizes all that is wanted, a session's partitions included, and fills `refused_`.
@@ -176,7 +229,7 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   // rest of this thread has yet to apply the image that changed the ACLs.
   void StartOver() {
     while_watching_acls_.reset();
-    stop_();
+    Stop();
     broker_.host.strand.Post([self = shared_from_this()] {
       if (self->round_.wanted.empty()) self->RestoreWanted();
       broker::WideFetch fetch = *self->fetch_;
@@ -314,8 +367,10 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
       }
       ++next;
     }
+    std::vector<FetchSessions::Idle> idle;
     FetchResponse response =
-        broker_.fetch_sessions->Respond(round_, std::move(read), broker_.host.clock.Now());
+        broker_.fetch_sessions->Respond(round_, std::move(read), broker_.host.clock.Now(), &idle);
+    Watch(idle);
     response.node_endpoints = std::move(endpoints);
     call_->Answer(response);
   }
@@ -356,9 +411,13 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
   Duration backoff_{};
   std::optional<std::pair<Bytes, std::optional<TopicId>>> last_topic_;
   std::shared_ptr<const void> while_heard_;
-  // Both only while ACLs are enforced.
+  // Only while ACLs are enforced.
   std::shared_ptr<const void> while_watching_acls_;
+  // Only if the fetch may have to start again.
   std::function<void()> stop_;
+  Instant deadline_;
+  // It is kept only for a round that omits idle partitions.
+  bool is_waiting_ = false;
 };
 
 void Serve(Broker& broker, std::shared_ptr<Call<FetchApi>> call) {
@@ -376,7 +435,8 @@ void Serve(Broker& broker, std::shared_ptr<Call<FetchApi>> call) {
     broker.fetch_sessions = std::make_shared<FetchSessions>(broker.host.random.Next());
   }
   auto round = broker.fetch_sessions->Begin(request, call->version(), broker.host.clock.Now(),
-                                            access::IdentityOf(call->caller()).principal);
+                                            access::IdentityOf(call->caller()).principal,
+                                            broker.catalog->image().index);
   if (!round) return RefuseAll(*call, round.error().code);
   std::make_shared<Fetching>(broker, std::move(call), std::move(*round))->Begin();
 }

@@ -28,8 +28,12 @@ constexpr int32_t kHasNone = -1;
 constexpr int kByTopicId = 13;
 // Who was not used for so long makes room for others; who is younger keeps its place.
 constexpr Duration kIdleMost = std::chrono::minutes(2);
-// What a session takes for each partition, beside its topic's name.
-constexpr size_t kPartitionBytes = 256;
+// What a session takes for each partition and its watch, beside its topic's name.
+constexpr size_t kPartitionBytes = 384;
+// Waking a partition costs about as much as inspecting it in so many requests.
+constexpr int kEmptyRoundsUntilIdle = 16;
+// Each addition inspects the round's partitions again. After so many, all are added.
+constexpr int kAdditionsMax = 4;
 
 // visit(const Wanted&) for each partition of the request.
 template <class Visit>
@@ -82,9 +86,21 @@ struct Known {
     return is_news;
   }
 
+  // The client has read all that there is, and has been told so.
+  bool IsAtEnd(const Read& read, bool is_news) const {
+    const int64_t offset = wanted.partition.fetch_offset;
+    return !is_news && read.high_watermark == offset && read.last_stable_offset == offset;
+  }
+
   Wanted wanted;
   int64_t high_watermark = -1;
   int64_t log_start = -1;
+  // Invariant: it is the session's list that has this.
+  std::list<Known>* list = nullptr;
+  // For how many requests in a row it has been at its end.
+  int empty_rounds = 0;
+  // Null unless its watch may still fire. Invariant: an idle one has a watch.
+  std::shared_ptr<Task0> changed = nullptr;
 };
 
 void Add(const Wanted& wanted, Read read, FetchResponse* response) {
@@ -110,14 +126,16 @@ struct FetchSessions::Session {
   Known& Put(const Wanted& wanted) {
     if (auto known = places.find(PlaceOf(wanted)); known != places.end()) {
       known->second->wanted.partition = wanted.partition;
+      known->second->empty_rounds = 0;
+      if (known->second->list != &active) MoveTo(active, known->second);
       return *known->second;
     }
-    const bool is_named = !partitions.empty() && partitions.back().wanted.topic == wanted.topic;
-    Bytes name = is_named ? partitions.back().wanted.topic
-                          : Bytes::FromString(std::string(wanted.topic.view()));
-    Known& added = partitions.emplace_back(
-        Known{.wanted = {std::move(name), wanted.topic_id, wanted.partition}});
-    places.emplace(PlaceOf(added.wanted), std::prev(partitions.end()));
+    const bool is_named = !active.empty() && active.back().wanted.topic == wanted.topic;
+    Bytes name =
+        is_named ? active.back().wanted.topic : Bytes::FromString(std::string(wanted.topic.view()));
+    Known& added = active.emplace_back(
+        Known{.wanted = {std::move(name), wanted.topic_id, wanted.partition}, .list = &active});
+    places.emplace(PlaceOf(added.wanted), std::prev(active.end()));
     bytes += BytesOf(wanted);
     return added;
   }
@@ -129,23 +147,58 @@ struct FetchSessions::Session {
       const auto place = known->second;
       places.erase(known);
       bytes -= BytesOf(place->wanted);
-      partitions.erase(place);
+      place->list->erase(place);
     }
   }
 
   // Which of them are news. What brought records is read last the next time.
-  std::vector<bool> Learn(const std::vector<Read>& read) {
-    CHECK_EQ(read.size(), partitions.size());
+  std::vector<bool> Learn(const std::vector<Read>& read, std::vector<Idle>* unwatched) {
+    CHECK_EQ(read.size(), active.size());
     std::vector<bool> news;
-    auto next = partitions.begin();
+    auto next = active.begin();
     for (const Read& each : read) {
       const auto known = next++;
       news.push_back(known->Learn(each));
-      if (each.records && SizeOf(*each.records) > 0) {
-        partitions.splice(partitions.end(), partitions, known);
+      if (each.records && SizeOf(*each.records) > 0) MoveTo(active, known);
+      if (unwatched == nullptr || !known->IsAtEnd(each, news.back())) {
+        known->empty_rounds = 0;
+      } else if (known->empty_rounds < kEmptyRoundsUntilIdle) {
+        ++known->empty_rounds;
+      } else {
+        MakeIdle(known, news.size() - 1, *unwatched);
       }
     }
     return news;
+  }
+
+  void MakeIdle(std::list<Known>::iterator known, size_t place, std::vector<Idle>& unwatched) {
+    MoveTo(idle, known);
+    if (known->changed) return;
+    known->changed = std::make_shared<Task0>([this, known] { Changed(known); });
+    unwatched.push_back(
+        {place, Offset(known->log_start), Offset(known->high_watermark), known->changed});
+  }
+
+  // An active one needs nothing more. If a round has missed the change, the next watch finds it.
+  void Changed(std::list<Known>::iterator known) {
+    known->changed = nullptr;
+    if (known->list != &idle) return;
+    MoveTo(ready, known);
+    if (ready.size() == 1 && on_ready) on_ready();
+  }
+
+  static void MoveTo(std::list<Known>& to, std::list<Known>::iterator known) {
+    to.splice(to.end(), *std::exchange(known->list, &to), known);
+  }
+
+  // Lists what `round` reads: the active ones, the ready ones, and perhaps the idle ones too.
+  void Fill(Round& round, bool with_idle) {
+    while (!ready.empty()) MoveTo(active, ready.begin());
+    while (with_idle && !idle.empty()) MoveTo(active, idle.begin());
+    round.omits_idle = !idle.empty();
+    round.wanted.clear();
+    round.wanted.reserve(active.size());
+    for (const Known& known : active) round.wanted.push_back(known.wanted);
   }
 
   int32_t id = 0;
@@ -155,14 +208,33 @@ struct FetchSessions::Session {
   bool by_id = false;
   Instant opened_at;
   Instant used_at;
-  std::list<Known> partitions;
-  // Names point into `partitions`.
+  LogIndex metadata;
+  // The current round reads the active ones, in this order. The ready ones wait for the next.
+  std::list<Known> active;
+  std::list<Known> ready;
+  std::list<Known> idle;
+  Task0 on_ready;
+  // Names point into the lists.
   std::map<Place, std::list<Known>::iterator> places;
   size_t bytes = 0;
 };
 
+bool FetchSessions::Round::HasReady() const {
+  return omits_idle && session->epoch == epoch && !session->ready.empty();
+}
+
+void FetchSessions::Round::WhenReady(Task0 ready) const {
+  if (session->epoch == epoch) session->on_ready = std::move(ready);
+}
+
+void FetchSessions::Round::AddReady() {
+  CHECK(HasReady());
+  session->Fill(*this, ++additions > kAdditionsMax);
+}
+
 Answer<FetchSessions::Round> FetchSessions::Begin(const FetchRequest& request, int version,
-                                                  Instant now, std::string_view principal) {
+                                                  Instant now, std::string_view principal,
+                                                  LogIndex metadata) {
   const bool by_id = version >= kByTopicId;
   const auto known = sessions_.find(request.session_id);
   const bool is_own = known != sessions_.end() && known->second->owner == principal;
@@ -188,11 +260,11 @@ Answer<FetchSessions::Round> FetchSessions::Begin(const FetchRequest& request, i
     return Refuse(ErrorCode::kFetchSessionTopicIdError,
                   "the session names topics the other way, by id or by name: open another");
   }
-  return GoOn(session, request, now);
+  return GoOn(session, request, now, metadata);
 }
 
 Answer<FetchSessions::Round> FetchSessions::GoOn(Session& session, const FetchRequest& request,
-                                                 Instant now) {
+                                                 Instant now, LogIndex metadata) {
   // From here on no earlier round fits it.
   session.epoch = SessionEpochAfter(session.epoch);
   const size_t before = session.bytes;
@@ -200,7 +272,7 @@ Answer<FetchSessions::Round> FetchSessions::GoOn(Session& session, const FetchRe
   for (const auto& topic : request.forgotten_topics_data) session.Forget(topic);
   bytes_ += session.bytes - before;
   const int32_t id = session.id;
-  if (session.partitions.empty()) {
+  if (session.places.empty()) {
     Close(id);
     return Round{};
   }
@@ -210,11 +282,15 @@ Answer<FetchSessions::Round> FetchSessions::GoOn(Session& session, const FetchRe
   }
   session.used_at = now;
   Round round{.by_id = session.by_id, .session = sessions_.at(id), .epoch = session.epoch};
-  for (const Known& known : session.partitions) round.wanted.push_back(known.wanted);
+  // A request that does not wait must see what was committed before it, and a watch takes a moment.
+  // One that waits for more bytes would read its records again for each partition that is added.
+  round.allows_idle = request.min_bytes == 1 && request.max_wait_ms > 0;
+  session.Fill(round, std::exchange(session.metadata, metadata) != metadata || !round.allows_idle);
   return round;
 }
 
-FetchResponse FetchSessions::Respond(const Round& round, std::vector<Read> read, Instant now) {
+FetchResponse FetchSessions::Respond(const Round& round, std::vector<Read> read, Instant now,
+                                     std::vector<Idle>* idle) {
   CHECK_EQ(read.size(), round.wanted.size());
   FetchResponse response;
   std::vector<bool> news(read.size(), true);
@@ -225,7 +301,7 @@ FetchResponse FetchSessions::Respond(const Round& round, std::vector<Read> read,
       response.error_code = static_cast<int16_t>(ErrorCode::kInvalidFetchSessionEpoch);
       return response;
     }
-    news = round.session->Learn(read);
+    news = round.session->Learn(read, round.allows_idle ? idle : nullptr);
   } else if (round.opens) {
     response.session_id = Open(round, read, now);
   }
@@ -266,9 +342,9 @@ bool FetchSessions::MakeRoom(const Session& session, Instant now) {
   }
   auto smallest = sessions_.end();
   for (auto each = sessions_.begin(); each != sessions_.end(); ++each) {
-    const size_t size = each->second->partitions.size();
-    if (each->second->opened_at + kIdleMost >= now || size >= session.partitions.size()) continue;
-    if (smallest == sessions_.end() || size < smallest->second->partitions.size()) smallest = each;
+    const size_t size = each->second->places.size();
+    if (each->second->opened_at + kIdleMost >= now || size >= session.places.size()) continue;
+    if (smallest == sessions_.end() || size < smallest->second->places.size()) smallest = each;
   }
   if (smallest != sessions_.end()) Close(smallest->first);
   return HasRoom(session);

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include <map>
 #include <string>
 
 namespace weir::kafka {
@@ -158,6 +159,97 @@ TEST_F(FetchSessionsTest, MakesRoomForWhoeverSavesMore) {
   // Nobody uses it any more.
   EXPECT_NE(Open({0}, aged + minutes(1)), 0);
   EXPECT_EQ(WhyNot(RequestOf({}, large, 2)), ErrorCode::kFetchSessionIdNotFound);
+}
+
+// Three empty partitions, which the client polls until all are idle.
+class IdlePartitionsTest : public FetchSessionsTest {
+ protected:
+  IdlePartitionsTest() {
+    for (int polls = 0; polls < 20; ++polls) RespondWithNothing(Poll());
+  }
+
+  FetchRequest NextRequest(const std::vector<int32_t>& changed = {}) {
+    FetchRequest request = RequestOf(changed, id_, ++epoch_);
+    request.min_bytes = 1;
+    request.max_wait_ms = 500;
+    return request;
+  }
+  FetchSessions::Round Poll() { return Begin(NextRequest()); }
+  void RespondWithNothing(const FetchSessions::Round& round) {
+    std::vector<FetchResponse::Partition> read;
+    for (int32_t each : PartitionsIn(round)) {
+      read.push_back(ReadOf(each, 0));
+      read.back().last_stable_offset = 0;
+    }
+    std::vector<FetchSessions::Idle> idle;
+    sessions_.Respond(round, read, kStart, &idle);
+    for (const auto& each : idle) {
+      auto& watch = watches_[read.at(each.place).partition_index];
+      EXPECT_TRUE(watch.expired()) << "a partition has one watch at a time";
+      watch = each.changed;
+    }
+  }
+  void Change(int32_t partition) {
+    const auto changed = watches_.at(partition).lock();
+    ASSERT_TRUE(changed);
+    (*changed)();
+  }
+
+  const int32_t id_ = Open({0, 1, 2});
+  int32_t epoch_ = 0;
+  std::map<int32_t, std::weak_ptr<Task0>> watches_;
+};
+
+TEST_F(IdlePartitionsTest, AreLeftOutUntilTheyOrTheirOffsetsChange) {
+  EXPECT_THAT(PartitionsIn(Poll()), IsEmpty());
+  Change(2);
+  EXPECT_THAT(PartitionsIn(Poll()), ElementsAre(2));
+  EXPECT_THAT(PartitionsIn(Begin(NextRequest({0}))), ElementsAre(2, 0));
+}
+
+TEST_F(IdlePartitionsTest, JoinARoundThatWaits) {
+  auto round = Poll();
+  int calls = 0;
+  round.WhenReady([&] { ++calls; });
+  EXPECT_FALSE(round.HasReady());
+  Change(1);
+  Change(0);
+  EXPECT_EQ(calls, 1);
+  ASSERT_TRUE(round.HasReady());
+  round.AddReady();
+  EXPECT_THAT(PartitionsIn(round), ElementsAre(1, 0));
+
+  Poll();
+  Change(2);
+  EXPECT_FALSE(round.HasReady()) << "a later round has replaced it";
+}
+
+TEST_F(IdlePartitionsTest, AreWatchedAgainIfTheyChangeWhileARoundReadsThem) {
+  FetchRequest request = NextRequest();
+  const auto round = sessions_.Begin(request, kVersion, kStart, {}, LogIndex(9));
+  EXPECT_THAT(PartitionsIn(*round), ElementsAre(0, 1, 2)) << "the metadata has changed";
+  Change(1);
+  RespondWithNothing(*round);
+  EXPECT_FALSE(watches_.at(1).expired());
+}
+
+TEST_F(IdlePartitionsTest, AreAllReadByARequestThatDoesNotWaitForOneByte) {
+  FetchRequest request = NextRequest();
+  request.max_wait_ms = 0;
+  EXPECT_THAT(PartitionsIn(Begin(request)), ElementsAre(0, 1, 2));
+  RespondWithNothing(Poll());
+  request = NextRequest();
+  request.min_bytes = 2;
+  EXPECT_THAT(PartitionsIn(Begin(request)), ElementsAre(0, 1, 2));
+}
+
+TEST_F(IdlePartitionsTest, LoseTheirWatchesWhenTheyAreForgotten) {
+  Change(0);
+  FetchRequest request = NextRequest();
+  request.forgotten_topics_data.push_back({.topic = "orders", .partitions = {0, 1}});
+  EXPECT_THAT(PartitionsIn(Begin(request)), IsEmpty());
+  EXPECT_TRUE(watches_.at(1).expired());
+  EXPECT_FALSE(watches_.at(2).expired());
 }
 
 }  // namespace
