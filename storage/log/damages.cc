@@ -2,6 +2,7 @@
 #include "storage/log/damages.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -15,7 +16,7 @@ namespace weir::log {
 Error ErrorOf(const Damage& damage) {
   return {Error::Kind::kCorrupt,
           Concat(damage.file, " is damaged at position ", damage.position, ", offsets ",
-                 damage.from, " to ", damage.to, ": ", damage.what)};
+                 damage.from, " to ", damage.to - int64_t{1}, ": ", damage.what)};
 }
 
 bool Damages::Add(Damage damage) {

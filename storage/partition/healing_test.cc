@@ -153,7 +153,7 @@ TEST_F(Healing, TheLastReplicaRefusesWhatIsDamagedAndServesTheRest) {
   auto refused = cluster.Fetched(1, 0);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::kKafkaStorageError);
-  EXPECT_NE(refused.error().message.find("offsets 0 to 1"), std::string::npos) << refused.error();
+  EXPECT_NE(refused.error().message.find("offsets 0 to 0"), std::string::npos) << refused.error();
   auto rest = cluster.Fetched(1, 1);
   ASSERT_TRUE(rest);
   EXPECT_FALSE(rest->records.empty());
