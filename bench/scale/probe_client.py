@@ -76,7 +76,7 @@ def _crc32c(data: bytes) -> int:
     return crc ^ 0xFFFFFFFF
 
 
-def _batch() -> bytes:
+def one_record_batch() -> bytes:
     """One record without a key, and with a value of 50 bytes."""
     now = int(time.time() * 1000)
     record = bytes([2 * 56, 0, 0, 0, 1, 2 * 50]) + b"x" * 50 + b"\0"
@@ -103,7 +103,7 @@ def _retry(what: str, attempt: Callable[[], T | None]) -> T:
 def _produce(leader: str | None, topic: str, indexes: list[int]) -> set[int]:
     """The partitions that acknowledged a record, with acks=all."""
     acknowledged: set[int] = set()
-    batch = _batch()
+    batch = one_record_batch()
     with contextlib.suppress(ConnectionError):
         for first in range(0, len(indexes), PARTITIONS_PER_REQUEST):
             some = indexes[first : first + PARTITIONS_PER_REQUEST]
