@@ -52,6 +52,30 @@ TEST_F(KeptBackups, UndoADeletionUntilTheyExpire) {
               HasSubstr("no backup from before that time"));
 }
 
+TEST_F(KeptBackups, ThatLandLateFindATopicThatNoOtherHas) {
+  old_->Configure({{"weir.remote.backup.retention.ms", "30000"}});
+  const auto earlier = bucket_->KeysContaining("/backups/");
+  ASSERT_TRUE(old_->cluster.CreateTopic("brief", 1, 3, {{"remote.storage.enable", "true"}}));
+  const std::string folder = old_->cluster.metadata().TopicNamed("brief")->id.ToString();
+  old_->Produce("brief", Numbers(0, 5));
+  old_->PassLossWindow();
+  const std::string id = BackupsOf(*old_).back().id();
+  old_->DeleteTopic("brief");
+  auto delayed = bucket_->objects();
+  std::erase_if(delayed, [&](const auto& object) {
+    return !object.first.contains("/backups/") || std::ranges::count(earlier, object.first) > 0;
+  });
+  for (const auto& [key, content] : delayed) bucket_->objects().erase(key);
+  old_->cluster.world().RunFor(seconds(10));
+  bucket_->objects().merge(delayed);
+
+  Site site(2, CopyOfBucket());
+  EXPECT_EQ(site.Restore(/*validate_only=*/false, WithId(id)).damaged_partition_count(), 0);
+  EXPECT_EQ(site.Read("brief"), Numbers(0, 5));
+  old_->cluster.world().RunFor(seconds(30));
+  EXPECT_THAT(bucket_->KeysContaining(folder), IsEmpty());
+}
+
 TEST_F(KeptBackups, AreAllCompleteWhileRecordsAreDeleted) {
   old_->Configure({{"weir.remote.backup.retention.ms", "10000"}});
   for (int end = 20; end <= 200; end += 10) {

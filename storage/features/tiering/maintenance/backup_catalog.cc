@@ -28,6 +28,11 @@ void BackupCatalog::Note(std::span<const BackupName> names) {
   }
 }
 
+void BackupCatalog::Expect(std::span<const BackupName> names) {
+  Note(names);
+  missing_.insert(names.begin(), names.end());
+}
+
 host::Task<Result<std::vector<BackupName>>> BackupCatalog::Complete(
     TaskScope& scope, ClusterId origin, std::vector<BackupName> listed,
     std::function<bool(const BackupName&)> must_read) {
@@ -40,7 +45,7 @@ host::Task<Result<std::vector<BackupName>>> BackupCatalog::Complete(
     if (!is_listed || (!each->second && must_read(name))) {
       const auto backup = co_await LoadBackup(scope.host(), origin, name);
       if (backup) {
-        Note(PredecessorsOf(*backup));
+        Expect(PredecessorsOf(*backup));
         each->second = TieredTopicsOf(*backup);
       } else if (!backup.error().is_missing_or_corrupt()) {
         co_return std::unexpected(backup.error());
@@ -49,11 +54,13 @@ host::Task<Result<std::vector<BackupName>>> BackupCatalog::Complete(
         continue;
       }
     }
+    missing_.erase(name);
     stored.push_back(name);
     ++each;
   }
   std::ranges::reverse(stored);
   if (!stored.empty()) oldest_ = stored.front();
+  missing_.erase(missing_.begin(), missing_.lower_bound(oldest_));
   co_return stored;
 }
 
@@ -62,6 +69,11 @@ bool BackupCatalog::HasTopic(const BackupName& name, const TopicId& topic) const
   if (found == backups_.end()) return false;
   const auto& topics = found->second;
   return topics && topics->contains(topic);
+}
+
+bool BackupCatalog::MissesBetween(const BackupName& after, const BackupName& before) const {
+  const auto next = missing_.upper_bound(after);
+  return next != missing_.end() && *next < before;
 }
 
 }  // namespace weir::tier

@@ -28,6 +28,8 @@ struct Kept {
   std::vector<SchemaPages> schemas = {};
 
   bool Has(const BackupName& name) const { return name >= first || name == base; }
+  // A backup between the base and the first may still land, if its write was delayed.
+  BackupName oldest() const { return base.value_or(first); }
 };
 
 // Nothing if it is gone or corrupt, and so cannot be restored.
@@ -57,9 +59,7 @@ host::Task<Result<Kept>> FindKept(TaskScope& scope, metadata::BucketClaim claim,
 
 host::Task<Result<void>> AddOlderTails(TaskScope& scope, const Kept& kept, SweepRound& round) {
   const ClusterId origin = round.image.bucket.origin;
-  // A backup between the base and the first may still land, if its write was delayed.
-  const BackupName oldest = kept.base.value_or(kept.first);
-  const auto tails = co_await ListTailsBefore(scope.store(), origin, oldest);
+  const auto tails = co_await ListTailsBefore(scope.store(), origin, kept.oldest());
   if (!tails) co_return std::unexpected(tails.error());
   for (const std::string& key : *tails) {
     const auto has_key = [&](const SchemaPages& pages) { return pages.HasKey(key); };
@@ -86,7 +86,13 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, BackupName writ
   if (!backups) co_return std::unexpected(backups.error());
   const Duration retention = metadata::BackupRetentionOf(round.image);
   const auto is_deleted = [&](const TopicId& id) { return !round.image.topics.Contains(id); };
-  const bool has_deleted_topic = std::ranges::any_of(round.topics, is_deleted);
+  std::erase_if(deleted_before_, [&](const auto& each) {
+    return std::ranges::count(round.topics, each.first) == 0;
+  });
+  for (const TopicId& id : round.topics) {
+    if (is_deleted(id)) deleted_before_.try_emplace(id, written);
+  }
+  const bool has_deleted_topic = !deleted_before_.empty();
   const BackupName next_to_expire = OldestKept(*backups, written, retention);
   const auto must_read = [&](const BackupName& name) {
     return has_deleted_topic || (name <= next_to_expire && name.IsOf(claim));
@@ -116,6 +122,10 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, BackupName writ
       });
     }
   }
+  // A topic that lived only briefly can be in a delayed backup and in no other.
+  std::erase_if(round.topics, [&](const TopicId& id) {
+    return is_deleted(id) && catalog_.MissesBetween(kept->oldest(), deleted_before_.at(id));
+  });
   co_return co_await AddOlderTails(scope, *kept, round);
 }
 

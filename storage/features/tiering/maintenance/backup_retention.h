@@ -3,6 +3,7 @@
 // (docs/design/restore.md#several-backups). One strand.
 #pragma once
 
+#include <map>
 #include <span>
 
 #include "common/host/task.h"
@@ -21,11 +22,14 @@ BackupName OldestKept(std::span<const BackupName> backups, const BackupName& wri
 class BackupRetention {
  public:
   void NoteBackups(std::span<const BackupName> names) { catalog_.Note(names); }
+  void NoteRegistrations(std::span<const BackupName> names) { catalog_.Expect(names); }
   // Completes `round`, which has the image and the topics from before the backup `written`.
   host::Task<Result<void>> Plan(TaskScope& scope, BackupName written, SweepRound& round);
 
  private:
   BackupCatalog catalog_;
+  // For each deleted topic that has a folder, the first backup that is known to lack it.
+  std::map<TopicId, BackupName> deleted_before_;
 };
 
 }  // namespace weir::tier

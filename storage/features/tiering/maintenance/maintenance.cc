@@ -181,7 +181,7 @@ host::Task<Result<WallTime>> Maintenance::Rounds::BackUpIfDue(bool is_requested)
   if (!written) co_return std::unexpected(written.error());
   status().backed_up_at = written->name.taken_at;
   Respond(written);
-  retention_.NoteBackups(RegisteredBackups(parts_.metadata.image()));
+  retention_.NoteRegistrations(RegisteredBackups(parts_.metadata.image()));
   if (round && !std::exchange(is_sweeping_, true)) {
     sweep_scope_ = std::make_unique<TaskScope>(parts_.host);
     host::Spawn(SweepAfterGrace(std::move(*round), written->name));
