@@ -86,11 +86,9 @@ host::Task<Result<void>> BackupRetention::Plan(TaskScope& scope, BackupName writ
   if (!backups) co_return std::unexpected(backups.error());
   const Duration retention = metadata::BackupRetentionOf(round.image);
   const auto is_deleted = [&](const TopicId& id) { return !round.image.topics.Contains(id); };
-  std::erase_if(deleted_before_, [&](const auto& each) {
-    return std::ranges::count(round.topics, each.first) == 0;
-  });
+  auto known = std::exchange(deleted_before_, {});
   for (const TopicId& id : round.topics) {
-    if (is_deleted(id)) deleted_before_.try_emplace(id, written);
+    if (is_deleted(id)) deleted_before_.emplace(*known.try_emplace(id, written).first);
   }
   const bool has_deleted_topic = !deleted_before_.empty();
   const BackupName next_to_expire = OldestKept(*backups, written, retention);
