@@ -158,7 +158,10 @@ bool SetTiering(Deployment& deployment, bool is_on) {
 // It announces the loss of what is only in the bucket, so the operator first looks what that is.
 bool DeleteRemoteLog(Deployment& deployment) {
   if (!deployment.events_config().tiering.is_enabled) return false;
+  // Local retention would move the local start between the look and the change. It follows
+  // retention.ms even where the cleanup policy deletes nothing by age.
   deployment.Configure({{"local.retention.bytes", "-2"}});
+  if (!deployment.events_config().is_deleted_by_age) deployment.Configure({{"retention.ms", "-1"}});
   PerhapsAddReplica(deployment);
   if (!deployment.Heal()) return false;
   deployment.RunBetween(100, 200);
