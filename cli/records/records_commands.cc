@@ -11,6 +11,7 @@
 #include "cli/records/commands.h"
 #include "cli/records/leader_call.h"
 #include "cli/words/moment.h"
+#include "common/base/concat.h"
 #include "common/base/strings.h"
 #include "proto/admin/records.pb.h"
 
@@ -26,7 +27,8 @@ struct OffsetsOptions {
 
 std::string DamageText(const logs::OffsetsResponse& offsets) {
   return Joined(offsets.damages(), ",", [](const auto& damage) {
-    return std::to_string(damage.from()) + "-" + std::to_string(damage.to());
+    const int64_t last = damage.to() - 1;
+    return damage.from() < last ? Concat(damage.from(), "-", last) : Concat(damage.from());
   });
 }
 
