@@ -63,8 +63,24 @@ host::Task<Result<void>> SegmentScan::Seek(Offset offset) {
     co_return Result<void>();
   }
   // Only the batches around it can tell a gap from a lost identifier.
-  const uint64_t position = options_.indexes->offsets.Floor(offset);
-  co_return co_await MoveTo(position, options_.indexes->offsets.LastOf(position).value_or(base_));
+  co_return co_await SeekByIndex(offset);
+}
+
+// An index entry has only its batch's last offset. If that batch is corrupt, the one before it has
+// to say where the corrupt range begins.
+host::Task<Result<void>> SegmentScan::SeekByIndex(Offset offset) {
+  const OffsetIndex& index = options_.indexes->offsets;
+  const std::optional<LeaderEpoch> epoch = previous_epoch_;
+  for (int64_t step = 1;; step *= 2) {
+    const uint64_t position = index.Floor(offset);
+    const Offset last = index.LastOf(position).value_or(base_);
+    CO_RETURN_IF_ERROR(co_await MoveTo(position, last));
+    if (position == 0 || is_done()) co_return Result<void>();
+    CO_ASSIGN_OR_RETURN(const ScannedBatch first, co_await ReadNext());
+    previous_epoch_ = epoch;
+    if (first.is_intact() || first.is_identified) co_return co_await MoveTo(position, last);
+    offset = last - step;
+  }
 }
 
 std::optional<std::string_view> SegmentScan::Peek(uint64_t position, size_t size) {

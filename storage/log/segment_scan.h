@@ -103,6 +103,7 @@ class SegmentScan {
   IdentifierReader& identifiers() { return identifiers_; }
 
  private:
+  host::Task<Result<void>> SeekByIndex(Offset offset);
   std::optional<ScannedBatch> NextIdentified(const Identifier& identifier);
   std::optional<ScannedBatch> NextUnidentified();
   // The batch at `position`, which must pass `check` and end at or before `limit`.

@@ -104,6 +104,17 @@ TEST(UnidentifiedSegment, LosesOnlyTheBatchWhoseRecordsAreCorrupt) {
   }
 }
 
+TEST(UnidentifiedSegment, DoesNotBlameEarlierBatchesForOneThatHasAnIndexEntry) {
+  for (int64_t batch = 1; batch < 16; ++batch) {
+    OldReplica t;
+    t.Flip(static_cast<size_t>(batch));
+    t.Open();
+    EXPECT_FALSE(t.Read(batch, 16));
+    ASSERT_EQ(t.log->damages().size(), 1U);
+    EXPECT_EQ(t.log->damages().front().from, Offset(batch));
+  }
+}
+
 TEST(UnidentifiedSegment, HasItsCrashedTailSetAsideFromTheFirstBadHeader) {
   for (const Writer writer : {Writer::kEarlierVersion, Writer::kKafka}) {
     OldReplica t(Stop::kKill, writer);
