@@ -61,6 +61,20 @@ void DropStaleLogs(const metadata::Image& image, metadata::LogReport& report) {
   });
 }
 
+Decision Decide(const metadata::Image& tip, const StoreSuspectedLosses& command,
+                machine::Now /*now*/) {
+  Draft draft(tip);
+  for (const auto& [id, from] : command.losses) {
+    const metadata::Partition* known = tip.partitions.Find(id);
+    const metadata::SuspectedLoss loss{.from = from};
+    if (known == nullptr || std::ranges::count(known->suspected_losses, loss) > 0) continue;
+    metadata::Partition changed = *known;
+    changed.AddSuspectedLoss(loss.from, loss.to);
+    draft.Change(id, std::move(changed));
+  }
+  return std::move(draft).Finish(Decided());
+}
+
 Decision Decide(const metadata::Image& tip, const LogReports& command, machine::Now /*now*/) {
   const metadata::Node* reporter = tip.nodes.Find(command.node);
   if (reporter == nullptr || reporter->epoch != command.node_epoch) {

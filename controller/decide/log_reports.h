@@ -2,6 +2,7 @@
 // Elections by what one node's leaders report of their replicas' logs, in one entry. Pure.
 #pragma once
 
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -22,6 +23,14 @@ struct LogReports {
 };
 
 Decision Decide(const metadata::Image& tip, const LogReports& command, machine::Now now);
+
+// Stores the losses that were found below kSuspectedLossLevel, once that level is reached.
+struct StoreSuspectedLosses {
+  static constexpr bool kIsOfFeature = true;
+  std::map<PartitionId, Offset> losses;
+};
+
+Decision Decide(const metadata::Image& tip, const StoreSuspectedLosses& command, machine::Now now);
 
 // A node that has registered again may have lost what it had.
 void DropStaleLogs(const metadata::Image& image, metadata::LogReport& report);

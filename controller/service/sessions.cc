@@ -8,7 +8,9 @@
 
 #include "common/base/planted_bug.h"
 #include "common/edge/methods.h"
+#include "common/metadata/cluster_config.h"
 #include "controller/decide/decisions.h"
+#include "controller/decide/log_reports.h"
 #include "controller/service/isr_batcher.h"
 #include "controller/service/log_verdicts.h"
 #include "controller/service/pushed.h"
@@ -306,6 +308,7 @@ void Sessions::OnPublished(const metadata::Image& before, const metadata::Image&
     recent_bytes_ -= recent_.front().entry.size();
     recent_.pop_front();
   }
+  if (!unrecorded_losses_.empty()) host_.strand.Post(lifetime_.Bind([this] { StoreLosses(); }));
   if (sessions_.empty()) return;
   Pieces encoded = PushedEntry(*term_, position, entry);
   std::vector<std::shared_ptr<Session>> clogged;
@@ -518,6 +521,16 @@ void Sessions::ElectByLogs(const std::shared_ptr<Session>& session,
         node::v1::FromController message;
         *message.mutable_log_verdicts() = VerdictsOn(reports, told.answer);
         session->Send(message);
+      }));
+}
+
+void Sessions::StoreLosses() {
+  const bool can_store =
+      metadata::RequireLevel(machine_->committed(), metadata::kSuspectedLossLevel, "").has_value();
+  if (!term_ || !can_store || unrecorded_losses_.empty()) return;
+  Ask(decide::StoreSuspectedLosses{unrecorded_losses_},
+      lifetime_.Bind([this](const MetadataDriver::Told& told) {
+        if (told.answer) unrecorded_losses_.clear();
       }));
 }
 

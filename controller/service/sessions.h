@@ -61,7 +61,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   bool IsRegistering(NodeId node) const { return sessions_.contains(node) && !DisksOf(node); }
   // As in the node's last heartbeat.
   bool HasOutdatedControllers(NodeId node) const;
-  // As in decide::LogsCompared, since this process started.
+  // As in decide::LogsCompared, from this process's start until the feature level can store them.
   const std::map<PartitionId, Offset>& unrecorded_losses() const { return unrecorded_losses_; }
   bool WantsToStop(NodeId node) const;
   // Whether the node has no session, or lacks metadata that committed a while ago.
@@ -93,6 +93,7 @@ class Sessions : public machine::MachineObserver<metadata::Image> {
   void FailDirectory(Session& session, const node::v1::FailDirectory& failed);
   void FailReplica(Session& session, const node::v1::FailReplica& failed);
   void CompareLogs(const Session& session, const node::v1::LogEnds& ends);
+  void StoreLosses();
   void ElectByLogs(const std::shared_ptr<Session>& session, const node::v1::LogReports& reports);
   void AskedToStop(const std::shared_ptr<Session>& session, const node::v1::Stop& stop);
   bool AllWantToStop() const;

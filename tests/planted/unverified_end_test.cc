@@ -609,6 +609,7 @@ class Controller {
     const auto outcome = Submit(decide::LogReports{kElected, node_epoch, {{id_, report}}});
     return outcome && std::get<decide::LogsCompared>(*outcome).is_confirmed.at(0);
   }
+  void StoreLoss(Offset from) { EXPECT_TRUE(Submit(decide::StoreSuspectedLosses{{{id_, from}}})); }
   const metadata::Partition& partition() const { return *image_.partitions.Find(id_); }
   int entries() const { return entries_; }
 
@@ -656,6 +657,13 @@ TEST(LogReports, ARepeatedReportRecordsItsLossOnce) {
   for (int i = 0; i < 2; ++i) EXPECT_TRUE(controller.Confirms(report));
   EXPECT_EQ(controller.partition().suspected_losses,
             (std::vector<metadata::SuspectedLoss>{{kEnd, kEnd + 2}}));
+}
+
+TEST(LogReports, ALossFromBeforeTheUpgradeIsStoredOnce) {
+  Controller controller;
+  for (int i = 0; i < 2; ++i) controller.StoreLoss(kEnd);
+  EXPECT_EQ(controller.partition().suspected_losses,
+            (std::vector<metadata::SuspectedLoss>{{kEnd}}));
 }
 
 TEST(LogReports, ReplicasStayEligibleUntilTheIsrMeetsTheMinimum) {
