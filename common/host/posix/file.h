@@ -5,7 +5,6 @@
 #include <atomic>
 
 #include "common/host/disk.h"
-#include "common/host/posix/batching/write_batcher.h"
 #include "common/host/posix/direct_io/cache_policy.h"
 #include "common/host/posix/direct_io/direct_file.h"
 #include "common/host/posix/gate/disk_gate.h"
@@ -38,6 +37,7 @@ class OpenedFile {
   Result<void> WriteSynced(uint64_t offset, const Pieces& data);
   Result<void> Sync();
   Result<void> Truncate(uint64_t size);
+  Result<void> Reserve(uint64_t offset, uint64_t length);
   Result<uint64_t> Size() const;
 
  private:
@@ -81,8 +81,7 @@ struct FileThreads {
         probing(strand, 1, "weir-probe"),
         slow(strand, kSlowMax, "weir-sync"),
         freeing(strand, 1, "weir-free"),
-        synced(strand, kSyncedMax, "weir-journal"),
-        batcher(strand, synced) {}
+        synced(strand, kSyncedMax, "weir-journal") {}
 
   const std::shared_ptr<DiskGate> gate;
   // Into the page cache. One thread, which under load finds the next write when it is done with
@@ -101,7 +100,6 @@ struct FileThreads {
   IoThreads freeing;
   // Synced writes, for which somebody waits.
   IoThreads synced;
-  WriteBatcher batcher;
 
   // Returns a job that does `work` when the gate lets `operation` start.
   template <class Work>
@@ -127,6 +125,7 @@ class PosixFile : public File {
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override;
   void Sync(Callback<void(Result<void>)> done) override;
   void Truncate(uint64_t size, Callback<void(Result<void>)> done) override;
+  void Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) override;
   void Size(Callback<void(Result<uint64_t>)> done) override;
 
  private:

@@ -49,7 +49,8 @@ class UnsyncedWrites {
   DiskOperation Write(uint64_t bytes, WriteHint hint) {
     bytes_ += bytes;
     const bool is_lazy = hint == WriteHint::kLazy || hint == WriteHint::kBackground;
-    is_awaited_ = is_awaited_ || (!is_lazy && hint != WriteHint::kJournaled);
+    const bool is_journaled = hint == WriteHint::kJournaled || hint == WriteHint::kAcknowledged;
+    is_awaited_ = is_awaited_ || (!is_lazy && !is_journaled);
     return {is_lazy ? DiskOperation::Kind::kLazyWrite : DiskOperation::Kind::kWrite, bytes};
   }
 

@@ -47,6 +47,9 @@ void LogState::Fail(const Error& error) {
   }
   turns.Fail(std::move(failure));
   give_up();
+}
+
+void LogState::ReportFailure() const {
   if (events != nullptr) events->OnFailed(*turns.failed());
 }
 
