@@ -139,6 +139,8 @@ std::vector<Json> PlainClient::Records(const log::v1::LocateResponse::Topic& top
   request.set_topic_id(topic.topic_id());
   request.set_partition(partition);
   request.set_offset(bounds.log_start());
+  // On a busy machine, a read from the bucket can take longer than the default wait.
+  request.set_max_wait_ms(4000);
   while (request.offset() < bounds.high_watermark()) {
     log::v1::FetchResponse response;
     if (!IsWell(Ask("weir.log.v1.Log/Fetch", request, &response))) break;
