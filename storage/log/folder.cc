@@ -65,6 +65,7 @@ void Tidying::Sort(const std::vector<std::string>& names) {
     found_.has_checkpoint_file |= name == kCheckpointName;
     found_.has_epochs |= name == kEpochCheckpointName;
     found_.has_metadata |= name == kPartitionMetadataName;
+    found_.has_saved_journal |= name == kSavedJournalName;
     found_.has_gaps_marker |= name == kOffsetGapsName;
     found_.has_corrupt_tail_marker |= name == kCorruptTailName;
     auto parsed = FileName::Parse(name);

@@ -15,6 +15,9 @@
 
 namespace weir::log {
 
+// See saved_journal.h.
+inline constexpr char kSavedJournalName[] = "weir-journal";
+
 struct Folder {
   std::string path;
   bool exists = false;
@@ -24,6 +27,7 @@ struct Folder {
   bool has_epochs = false;
   bool has_metadata = false;
   bool has_identifiers = false;
+  bool has_saved_journal = false;
   // Earlier versions keep these two facts of the checkpoint as empty files.
   bool has_gaps_marker = false;
   bool has_corrupt_tail_marker = false;

@@ -22,6 +22,8 @@ struct JournalCopies {
   bool is_incomplete = false;
   // As in Journal.
   bool is_first_start = false;
+  // It is the one that was saved in the log's folder.
+  bool is_saved = false;
 
   // The extent that has `offset`, or null.
   const journal::Extent* At(Offset offset) const;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "storage/log/recovery.h"
+#include "storage/log/saved_journal.h"
 #include "storage/log/store/store.h"
 
 namespace weir::log {
@@ -116,17 +117,18 @@ class FileLog final : public Log {
   std::shared_ptr<Store> store_;
 };
 
-host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folder,
-                                              LogOptions options, LogEvents* events,
-                                              InDirectory in) {
-  JournalCopies copies;
-  if (in.journal != nullptr) {
-    copies = {.journal = in.journal,
-              .partition = in.partition,
-              .tail = in.journal->TailOf(in.partition),
-              .is_incomplete = in.has_crashed && in.journal->has_lost_records(),
-              .is_first_start = in.journal->is_first_start()};
-  }
+JournalCopies CopiesIn(const InDirectory& in) {
+  if (in.journal == nullptr) return {};
+  return {.journal = in.journal,
+          .partition = in.partition,
+          .tail = in.journal->TailOf(in.partition),
+          .is_incomplete = in.has_crashed && in.journal->has_lost_records(),
+          .is_first_start = in.journal->is_first_start()};
+}
+
+host::Task<Result<std::unique_ptr<Log>>> OpenWith(JournalCopies copies, host::Host host,
+                                                  std::string folder, LogOptions options,
+                                                  LogEvents* events, InDirectory in) {
   auto recovered = co_await Recover(host.disk, host.clock.WallNow(), folder, options, copies,
                                     in.recoveries, in.has_page_cache);
   if (!recovered) {
@@ -146,6 +148,39 @@ host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folde
     co_return std::unexpected(done.error().While("opening the log in " + store->folder()));
   }
   std::unique_ptr<Log> log = std::make_unique<FileLog>(std::move(store));
+  co_return std::move(log);
+}
+
+// A clean close leaves everything in the log's own files.
+host::Task<Result<void>> ReplaySavedJournal(host::Host host, std::string folder, LogOptions options,
+                                            InDirectory in) {
+  CO_ASSIGN_OR_RETURN(const auto saved, co_await OpenSavedJournal(host, folder));
+  in.journal = saved.get();
+  in.has_crashed = true;
+  in.has_page_cache = false;
+  JournalCopies copies = CopiesIn(in);
+  copies.is_saved = true;
+  CO_ASSIGN_OR_RETURN(const auto log,
+                      co_await OpenWith(std::move(copies), host, folder, options, nullptr, in));
+  co_return co_await host::Await<Result<void>>([&](auto done) { log->Close(std::move(done)); });
+}
+
+host::Task<Result<std::unique_ptr<Log>>> Open(host::Host host, std::string folder,
+                                              LogOptions options, LogEvents* events,
+                                              InDirectory in) {
+  const JournalCopies copies = CopiesIn(in);
+  auto log = co_await OpenWith(copies, host, folder, options, events, in);
+  if (!log && log.error().kind == Error::Kind::kInUse && in.journal != nullptr) {
+    // If the directory's journal still has the batches, saving them may have been interrupted.
+    if (copies.tail.empty()) {
+      CO_RETURN_IF_ERROR(co_await ReplaySavedJournal(host, folder, options, in));
+    }
+    CO_RETURN_IF_ERROR(co_await RemoveSavedJournal(host, folder));
+    log = co_await OpenWith(copies, host, folder, options, events, in);
+  }
+  if (!log && log.error().kind == Error::Kind::kCorrupt && !copies.tail.empty()) {
+    CO_RETURN_IF_ERROR(co_await SaveJournal(host, folder, copies));
+  }
   co_return std::move(log);
 }
 

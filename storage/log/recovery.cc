@@ -96,6 +96,9 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   if (!folder) co_return std::unexpected(folder.error());
   folder_ = std::move(*folder);
   if (!folder_.exists) co_return std::move(found_);
+  if (folder_.has_saved_journal && !journal_.is_saved) {
+    co_return Fail(Error::Kind::kInUse, folder_.Path(kSavedJournalName) + " is not replayed yet");
+  }
   // A process may have died before it synced the folder's name. These files come only after that.
   found_.has_folder = !folder_.bases.empty() || folder_.has_checkpoint_file;
   const auto& checkpoint = folder_.checkpoint;

@@ -49,7 +49,7 @@ struct Recovered {
 
 // The batches of `journal` that lie beyond the end of the files are left to be put back.
 // Where records are to be read through, it waits for one of `turns`. `has_page_cache` is as in
-// InDirectory.
+// InDirectory. It fails with kInUse if the folder has a saved journal, and `journal` is another.
 host::Task<Result<Recovered>> Recover(host::Disk& disk, WallTime now, std::string folder,
                                       LogOptions options, JournalCopies journal = {},
                                       RecoveryTurns* turns = nullptr, bool has_page_cache = false);

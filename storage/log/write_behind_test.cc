@@ -105,6 +105,40 @@ TEST(WriteBehind, RecoveryTakesDeferredBatchesFromTheJournal) {
   EXPECT_EQ(t.Values(), t.values);
 }
 
+// The log cannot be opened for as long as it is taken for that of another topic.
+TEST(WriteBehind, AnUnopenableLogKeepsWhatOnlyTheJournalHadWhereverItCrashes) {
+  bool has_finished = false;
+  for (int steps = 0; !has_finished; ++steps) {
+    SCOPED_TRACE(steps);
+    DeferringLog t;
+    t.Close();
+    t.options.topic = t.id.topic;
+    t.Open();
+    t.AppendEach(1);
+    t.Close();
+    t.Open();
+    t.AppendEach(10);
+    ASSERT_GT(t.deferred_bytes(), 0U);
+    const auto crash_while_opening = [&] {
+      t.Crash();
+      t.StartOpening([](const auto&) {});
+      int step = 0;
+      while (step < steps && t.world.RunOne()) ++step;
+      t.Crash();
+      return step < steps;
+    };
+    t.options.topic = TopicId(Uuid::FromRandom(2, 2));
+    const bool has_saved = crash_while_opening();
+    ASSERT_EQ(t.TryOpen().error().kind, Error::Kind::kCorrupt);
+    ASSERT_TRUE(t.Wait<Result<void>>([&](auto done) { t.journal->Forget(t.id, std::move(done)); }));
+    t.options.topic = t.id.topic;
+    has_finished = crash_while_opening() && has_saved;
+    t.Open();
+    ASSERT_EQ(t.Values(), t.values);
+    EXPECT_EQ(t.world.Find(Concat(kFolder, "/weir-journal")), nullptr);
+  }
+}
+
 TEST(WriteBehind, ATruncationKeepsTheDeferredBatchesBelowIt) {
   DeferringLog t;
   t.AppendEach(10);

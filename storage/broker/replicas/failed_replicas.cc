@@ -23,12 +23,12 @@ bool CountsOn(const metadata::Partition& record, NodeId node, const partition::P
          record.last_known_leader == node;
 }
 
-// It would hold the journal's room for ever.
+// It would hold the journal's room for ever. Opening the log has saved the batches in its folder.
 void ForgetInJournal(const PartitionId& id, Directory& directory) {
   auto from = directory.journal()->PutsBackFrom(id);
   if (!from) return;
-  LOG(ERROR) << id << " cannot be opened, and the journal gives up what it had of it from offset "
-             << *from << " on";
+  LOG(ERROR) << id << " cannot be opened; what the journal had of it from offset " << *from
+             << " on is saved in its directory";
   directory.journal()->Forget(id, [](const Result<void>&) {});
 }
 
