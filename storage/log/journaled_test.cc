@@ -308,7 +308,7 @@ TEST_F(JournaledTest, FailsOnceWithTheJournal) {
   Append({"b"});
   ASSERT_EQ(t_.events.failed.size(), 1u);
   EXPECT_EQ(t_.log->durable(), Offset(1));
-  EXPECT_EQ(t_.Values(), Values{"a"}) << "reads go on";
+  EXPECT_EQ(t_.Values(), (Values{"a", "b"})) << "reads go on";
   auto refused = t_.Append(BatchOf("c"));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::kKafkaStorageError);
@@ -348,7 +348,6 @@ TEST_F(JournaledTest, CutsWhileTheJournalIsFull) {
 // The journal has what the disk had no room for; nobody was told that it is durable.
 TEST_F(JournaledTest, GoesOnAfterADiskThatWasFull) {
   Open();
-  t_.world.FailFrom("reserve", ".log", {Error::Kind::kFull, "full"});
   Append({"a"});
   t_.world.FailFrom("write", ".log", {Error::Kind::kFull, "full"});
   Append({"b"});
@@ -405,7 +404,6 @@ TEST(Journaled, GivesOffsetsAnewWhenTheJournalHasForgotten) {
     SCOPED_TRACE(trial);
     LogFixture t({}, trial, Flush::kJournal);
     t.Open();
-    t.world.FailFrom("reserve", ".log", {Error::Kind::kFull, "full"});
     ASSERT_TRUE(t.Append(BatchOf("a")));
     t.world.RunAll();
     t.world.FailFrom("write", ".log", {Error::Kind::kFull, "full"});

@@ -101,13 +101,15 @@ void DeleteFinishedMirrors(Deployment& deployment) {
   }
 }
 
-// A restored route whose source is a mirror's copy begins at its saved position with a new
-// producer. Only one that has saved all of its progress, which it does every second, repeats
-// nothing.
-void LetRoutesOfMirrorsSave(Site& site) {
+// A restored route whose source is a mirror's copy, or comes back short, begins at its saved
+// position with a new producer. Only one that has saved all of its progress, which it does every
+// second, repeats nothing.
+void LetRoutesSave(Site& site) {
+  const std::set<std::string> uploaded = UploadedTopics(site.image());
   for (const auto& [name, route] : site.image().routes) {
     const metadata::Topic* source = site.image().TopicNamed(route.source);
-    if (source != nullptr && site.image().IsMirrored(source->id)) {
+    if (source == nullptr) continue;
+    if (site.image().IsMirrored(source->id) || !uploaded.contains(route.source)) {
       return site.RunFor(std::chrono::seconds(3));
     }
   }
@@ -144,7 +146,7 @@ void RestartBackUpAndRestore(Deployment& deployment) {
   deployment.site().SilenceAppProcess();
   DeleteFinishedMirrors(deployment);
   if (!Restart(deployment)) return;
-  LetRoutesOfMirrorsSave(deployment.site());
+  LetRoutesSave(deployment.site());
   const std::set<std::string> topics = UploadedTopics(deployment.site().image());
   Facts before = DefinitionsIn(deployment.site().image());
   for (const std::string& topic : topics) {

@@ -143,6 +143,7 @@ PosixDisk::PosixDisk(Strand& strand, std::string root, std::shared_ptr<DirectIoS
 PosixDisk::~PosixDisk() {
   is_ending_ = true;
   threads_->freeing.End();
+  threads_->batcher.Flush();
   threads_->synced.End();
   threads_->slow.End();
   threads_->probing.End();
