@@ -265,6 +265,11 @@ TEST_F(Healing, ABatchInsideACorruptRecordOfAFollowerIsNotBelieved) {
 }
 
 // Records that nobody else has yet, or that are of another leader's log, are not what is lost.
+TEST_F(Healing, ALeaderAsksItsFollowersEvenIfNoneIsKnownToHaveTheOffset) {
+  EXPECT_EQ(cluster.node(1).partition.shared_log().HoldersOf(Offset(kRecords + 5)),
+            (std::vector{NodeId(2), NodeId(3)}));
+}
+
 TEST_F(Healing, OnlyALogThatIsKnownToBeTheSameIsAsked) {
   auto refusal_of = [&](int id, LeaderEpoch epoch, int64_t from, int64_t to) {
     std::optional<Answer<Bytes>> answer;
