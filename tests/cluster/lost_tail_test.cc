@@ -4,9 +4,13 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "common/metadata/records.h"
+#include "controller/decide/draft.h"
 #include "storage/broker/directories/high_watermarks.h"
 #include "storage/storage_node.h"
 #include "tests/checker/replicas.h"
@@ -20,6 +24,19 @@ using std::chrono::minutes;
 using std::chrono::seconds;
 using testing::Contains;
 using testing::Not;
+
+// Unlike an upgrade, it can also lower the level.
+struct SetMetadataLevel {
+  static constexpr bool kIsOfFeature = true;
+  int32_t level = 0;
+};
+
+decide::Decision Decide(const metadata::Image& tip, const SetMetadataLevel& command,
+                        machine::Now /*now*/) {
+  decide::Draft draft(tip);
+  draft.Add(metadata::ToFeatureRecord(metadata::kMetadataFeature, command.level));
+  return std::move(draft).Finish(decide::Decided());
+}
 
 class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t> {
  protected:
@@ -166,6 +183,23 @@ TEST_P(LostTail, LoweringTheMinimumEndsTheWaitAndReportsMissingRecords) {
   ExpectAllRecords();
   cluster_.world().RunFor(seconds(2));
   EXPECT_THAT(Findings(), Contains("records_may_be_lost"));
+}
+
+TEST_P(LostTail, ALossBeforeTheUpgradeIsStoredWhenTheLevelIsRaised) {
+  const auto set_level = [&](int32_t level) {
+    cluster_.active()->machine().Submit(SetMetadataLevel{level}, {}, [](const auto&) {});
+    cluster_.world().RunFor(seconds(2));
+  };
+  set_level(metadata::kSuspectedLossLevel - 1);
+  LoseLastBatch(/*does_third_lag=*/true, /*is_traceless=*/false);
+  Start(leader_);
+  Start(third_);
+  Configure("topics/orders", {{"min.insync.replicas", "1"}});
+  cluster_.world().RunFor(seconds(5));
+  ASSERT_THAT(Findings(), Contains("records_may_be_lost"));
+  ASSERT_TRUE(RecordOf("orders").suspected_losses.empty());
+  set_level(metadata::kSuspectedLossLevel);
+  EXPECT_EQ(RecordOf("orders").suspected_losses.size(), 1U);
 }
 
 TEST_P(LostTail, LoweringTheMinimumKeepsWhatARunningReplicaHas) {
