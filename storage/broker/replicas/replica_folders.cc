@@ -10,8 +10,11 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/concat.h"
 #include "common/base/planted_bug.h"
+#include "common/era/era.h"
 #include "common/host/task.h"
+#include "storage/log/saved_journal.h"
 
 namespace weir::broker {
 namespace {
@@ -63,6 +66,20 @@ host::Task<Result<void>> MoveReplica(host::Disk* disk, std::string name, std::st
   co_return Result<void>();
 }
 
+// `kept_in` is where the replica's files are, if they may be set aside.
+host::Task<Result<void>> ForgetStray(host::Host host, journal::Journal* journal, PartitionId id,
+                                     std::optional<std::string> kept_in) {
+  if (kept_in) {
+    const log::JournalCopies copies{
+        .journal = journal, .partition = id, .tail = journal->TailOf(id)};
+    const auto saved = co_await log::SaveJournal(host, *kept_in, copies);
+    LOG_IF(ERROR, !saved && saved.error().kind != Error::Kind::kNotFound)
+        << "cannot save the latest records of " << *kept_in << ": " << saved.error();
+  }
+  co_return co_await host::Await<Result<void>>(
+      [&](auto done) { journal->Forget(id, std::move(done)); });
+}
+
 }  // namespace
 
 std::string ReplicaFolders::PathOf(const PartitionId& id) {
@@ -107,6 +124,8 @@ void ReplicaFolders::RemoveStrays(Directory& directory) {
   auto dropped = [this, left, forgotten, &directory] {
     if (--*left == 0) RemoveStrayFolders(directory, *forgotten);
   };
+  const std::set<std::string> last_copies = PossiblyLastCopies();
+  const era::Era era = era::Of(kept_.image().index);
   for (const PartitionId& id : directory.journal()->Unclaimed()) {
     if (!directory.shard().Owns(id) || kept_.HomeOf(id) == &directory) continue;
     ++*left;
@@ -116,7 +135,13 @@ void ReplicaFolders::RemoveStrays(Directory& directory) {
       // Its directory fails with its journal: then nobody waits for it.
       how ? dropped() : StrayGone(directory, PathOf(id));
     };
-    directory.journal()->Forget(id, lifetime_.Bind(std::move(then)));
+    std::optional<std::string> kept_in;
+    // The recovery of the quorum has already moved the replicas that it does not know.
+    const std::string name = PathOf(id).substr(std::string_view(kFolder).size());
+    if (era != era::Era(0)) kept_in = Concat(kSetAsideFolder, "/", era.value(), name);
+    if (last_copies.contains(PathOf(id))) kept_in = PathOf(id);
+    host::Spawn<Result<void>>(ForgetStray(directory.host(), directory.journal(), id, kept_in),
+                              lifetime_.Bind(std::move(then)));
   }
   host_.strand.Post(lifetime_.Bind(dropped));
 }
