@@ -24,7 +24,7 @@ namespace {
 class DeferringLog : public LogFixture {
  public:
   explicit DeferringLog(size_t memory_bytes = 1 << 20)
-      : LogFixture({}, 1, Flush::kJournal, memory_bytes) {
+      : LogFixture({.has_other_replicas = true}, 1, Flush::kJournal, memory_bytes) {
     journal_options = {.bytes = 4 << 20, .step_bytes = 4 << 20};
     world.timers.emplace();
     Open();
@@ -57,6 +57,14 @@ TEST(WriteBehind, AcknowledgesASmallBatchAfterOneWrite) {
   EXPECT_EQ(t.log->written(), Offset(11));
   EXPECT_EQ(t.world.writes - writes, 10);
   EXPECT_EQ(t.file_bytes() * 11, t.log->bytes());
+}
+
+TEST(WriteBehind, AnOnlyReplicaDefersNothing) {
+  DeferringLog t;
+  t.options.has_other_replicas = false;
+  t.log->SetOptions(t.options);
+  t.AppendEach(10);
+  EXPECT_EQ(t.deferred_bytes(), 0U);
 }
 
 TEST(WriteBehind, WritesWhenItsTimerFires) {

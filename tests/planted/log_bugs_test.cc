@@ -85,7 +85,7 @@ std::string ReadsAfterLossOfAnEpochsFirstBatch() {
 
 // The log fails before it has written its second batch, and is reopened from its files alone.
 std::string ReadsAfterFailure() {
-  Replica replica(EvenHistory(3), {}, Flush::kJournal);
+  Replica replica(EvenHistory(3), {.has_other_replicas = true}, Flush::kJournal);
   replica.Fill(1);
   for (const size_t i : {1U, 2U}) {
     if (i == 2) replica.world.FailFrom("sync", "journal", {Error::Kind::kIo, "broken"});
@@ -103,7 +103,7 @@ std::string ReadsAfterFailure() {
 
 // Returns how many batches are acknowledged although the disk has no space for them.
 std::string AcknowledgedOnFullDisk() {
-  Replica replica(EvenHistory(2), {}, Flush::kJournal);
+  Replica replica(EvenHistory(2), {.has_other_replicas = true}, Flush::kJournal);
   replica.world.FailFrom("reserve", ".log", {Error::Kind::kFull, "full"});
   replica.Fill(1);
   replica.world.capacity = 0;

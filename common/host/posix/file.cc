@@ -331,6 +331,9 @@ void PosixFile::WriteHinted(uint64_t offset, Pieces data, WriteHint hint,
       threads_->Gated(operation, [file = file_, offset, is_direct, data = std::move(data)] {
         return is_direct ? file->WriteDirect(offset, data) : file->Write(offset, data);
       });
+  if (hint == WriteHint::kJournaled && !is_direct) {
+    return threads_->batcher.AddJournaled({std::move(write), std::move(done)});
+  }
   (is_direct ? threads_->direct : threads_->writing).Submit(std::move(write), std::move(done));
 }
 
@@ -339,7 +342,7 @@ void PosixFile::WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<v
   auto write = [file = file_, offset, data = std::move(data)] {
     return file->WriteSynced(offset, data);
   };
-  threads_->synced.Submit(threads_->Gated(operation, std::move(write)), std::move(done));
+  threads_->batcher.AddSynced({threads_->Gated(operation, std::move(write)), std::move(done)});
 }
 
 void PosixFile::Sync(Callback<void(Result<void>)> done) {

@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "common/host/disk.h"
+#include "common/host/posix/batching/write_batcher.h"
 #include "common/host/posix/direct_io/cache_policy.h"
 #include "common/host/posix/direct_io/direct_file.h"
 #include "common/host/posix/gate/disk_gate.h"
@@ -81,7 +82,8 @@ struct FileThreads {
         probing(strand, 1, "weir-probe"),
         slow(strand, kSlowMax, "weir-sync"),
         freeing(strand, 1, "weir-free"),
-        synced(strand, kSyncedMax, "weir-journal") {}
+        synced(strand, kSyncedMax, "weir-journal"),
+        batcher(strand, synced) {}
 
   const std::shared_ptr<DiskGate> gate;
   // Into the page cache. One thread, which under load finds the next write when it is done with
@@ -100,6 +102,7 @@ struct FileThreads {
   IoThreads freeing;
   // Synced writes, for which somebody waits.
   IoThreads synced;
+  WriteBatcher batcher;
 
   // Returns a job that does `work` when the gate lets `operation` start.
   template <class Work>

@@ -37,7 +37,7 @@ constexpr uint64_t kAheadBytesMax = 256 << 10;
 bool WriteBehind::HasRoomFor(uint64_t bytes, size_t batches) const {
   const bool has_space = log_->segments.back()->bytes() + bytes <= reserved_end_ ||
                          PLANTED_BUG("log: a write is deferred without reserved space");
-  return has_space && log_->recent.CanDefer(bytes, batches);
+  return log_->options.has_other_replicas && has_space && log_->recent.CanDefer(bytes, batches);
 }
 
 void WriteBehind::Add(const FilePointer& file, Pieces batch) {
@@ -53,7 +53,9 @@ void WriteBehind::Add(const FilePointer& file, Pieces batch) {
 void WriteBehind::Schedule(const FilePointer& file) {
   const uint64_t wanted_end = log_->segments.back()->bytes() + (ahead_bytes_ / 2) + 1;
   const bool runs_out = reserved_end_ < std::min(wanted_end, log_->options.roll.bytes);
-  if (runs_out && log_->turns.MayReserve()) log_->Spawn(Reserve(file));
+  if (runs_out && log_->options.has_other_replicas && log_->turns.MayReserve()) {
+    log_->Spawn(Reserve(file));
+  }
   if (is_empty()) return;
   SetTimer();
   const bool is_due =

@@ -9,7 +9,8 @@
 //   - Whoever reads, syncs or extends the file calls Drain first. SegmentFiles does that for them.
 //   - A log that fails drains before it says so, because it is reopened from its files alone.
 //
-// After a crash, recovery takes the deferred batches from the journal.
+// After a crash, recovery takes the deferred batches from the journal. An only replica defers
+// nothing, so that a killed process leaves two copies of each acknowledged batch.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,8 @@ class WriteBehind {
   // `log` outlives it.
   explicit WriteBehind(LogState* log) : log_(log) {}
 
-  // Whether there is reserved space and memory for these batches after the active segment's end.
+  // Whether these batches, after the active segment's end, may be deferred. They need reserved
+  // space and memory.
   bool HasRoomFor(uint64_t bytes, size_t batches) const;
   // Takes the next batch of the active segment, before the segment counts it.
   void Add(const FilePointer& file, Pieces batch);
