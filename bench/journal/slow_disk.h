@@ -86,9 +86,6 @@ class SlowDisk final : public host::Disk {
     void Truncate(uint64_t size, Callback<void(Result<void>)> done) override {
       file_->Truncate(size, std::move(done));
     }
-    void Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) override {
-      file_->Reserve(offset, length, std::move(done));
-    }
     void Size(Callback<void(Result<uint64_t>)> done) override { file_->Size(std::move(done)); }
 
    private:

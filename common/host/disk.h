@@ -23,13 +23,11 @@
 
 namespace weir::host {
 
-// What a writer knows of its bytes.
+// What a writer knows of its bytes. It affects only how cheaply they are written.
 enum class WriteHint {
   kNone,
-  // A synced write to another file carries them too, so nobody waits for this file's sync.
+  // A synced write to another file carries them too, and nobody needs them sooner than that.
   kJournaled,
-  // As kJournaled, but they are already acknowledged, and File::Reserve has made room for them.
-  kAcknowledged,
   // They are about to be synced, and will probably never be read.
   kUnread,
   // No sync follows soon, so the kernel writes them back when it chooses.
@@ -64,11 +62,7 @@ class File {
   // it is never kFull, which others take for a reason to wait: a device without room says so too
   // late here.
   virtual void Sync(Callback<void(Result<void>)> done) = 0;
-  // Also releases the space that was reserved beyond `size`.
   virtual void Truncate(uint64_t size, Callback<void(Result<void>)> done) = 0;
-  // Allocates space for later writes, without changing the file's size. It fails with kFull if the
-  // disk lacks the space. A file system that cannot allocate in advance reports success.
-  virtual void Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) = 0;
   virtual void Size(Callback<void(Result<uint64_t>)> done) = 0;
 };
 

@@ -213,10 +213,6 @@ host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
   // What else this turn of the strand brings goes along.
   co_await host::Yield(self->host_.strand);
   while (!self->failed_ && !self->abandoned_) {
-    const Ticket due = self->due_;
-    const Duration gap = self->pacer_.next_write() - self->host_.clock.Now();
-    if (gap > Duration(0) && self->HasDueRecords()) co_await host::Sleep(self->host_, gap);
-    if (self->failed_ || self->abandoned_) break;
     auto frame = self->NextFrame();
     if (!frame) break;
     uint64_t at = BytesAt(frame->built.head.position);
@@ -230,9 +226,7 @@ host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
       wrote = co_await log::WriteFileSynced(self->file_, at, std::move(pieces));
     }
     if (self->abandoned_) break;
-    const Instant ended = self->host_.clock.Now();
-    self->writes_.Observe(ended - began);
-    self->pacer_.Wrote(began, ended, /*is_busy=*/self->due_ > due);
+    self->writes_.Observe(self->host_.clock.Now() - began);
     if (wrote) {
       self->Committed(std::move(*frame));
     } else {

@@ -16,7 +16,6 @@
 #include "common/host/task.h"
 #include "storage/journal/frame.h"
 #include "storage/journal/journal.h"
-#include "storage/journal/pacer.h"
 #include "storage/journal/record.h"
 #include "storage/journal/unsynced.h"
 #include "storage/log/files.h"
@@ -145,7 +144,6 @@ class Writer : public std::enable_shared_from_this<Writer> {
   const bool is_first_start_;
 
   Ring ring_;
-  Pacer pacer_;
   Unsynced unsynced_;
   std::map<PartitionId, Seat> seats_;
   // Of those that nobody has attached, by their newest record.

@@ -92,8 +92,7 @@ class Replica : public LogFixture {
     journal_options.backlog_bytes_max = kLargeBytes;
   }
 
-  // Appends what the log lacks of the first `count` batches, and waits until each is durable, and
-  // in its segment.
+  // Appends what the log lacks of the first `count` batches, and waits until each is durable.
   void Fill(size_t count = SIZE_MAX) {
     if (!log) Open();
     for (size_t i = 0; i < std::min(count, history.size()); ++i) {
@@ -104,9 +103,6 @@ class Replica : public LogFixture {
       ASSERT_TRUE(appended) << appended.error();
       world.RunAll();
       ASSERT_EQ(log->durable(), header.end_offset());
-      // A read makes the log write what it has deferred.
-      log->ReadWithin(header.base_offset, log->written(), 0, [](const Result<Bytes>&) {});
-      world.RunAll();
     }
   }
   void StopBy(Stop stop) {

@@ -73,11 +73,6 @@ inline host::Task<Result<void>> TruncateFile(FilePointer file, uint64_t size) {
       [&](auto done) { file->Truncate(size, std::move(done)); });
 }
 
-inline host::Task<Result<void>> ReserveInFile(FilePointer file, uint64_t offset, uint64_t length) {
-  co_return co_await host::Await<Result<void>>(
-      [&](auto done) { file->Reserve(offset, length, std::move(done)); });
-}
-
 inline host::Task<Result<void>> RemovePath(host::Disk& disk, std::string path) {
   auto removed =
       co_await host::Await<Result<void>>([&](auto done) { disk.Remove(path, std::move(done)); });

@@ -53,12 +53,8 @@ enum class Flush { kFiles, kJournal };
 
 class LogFixture {
  public:
-  explicit LogFixture(LogOptions log_options = {}, uint64_t seed = 1, Flush flush = Flush::kFiles,
-                      size_t recent_bytes = 4 << 10)
-      : world(seed),
-        options(log_options),
-        has_journal(flush == Flush::kJournal),
-        recent(recent_bytes) {
+  explicit LogFixture(LogOptions log_options = {}, uint64_t seed = 1, Flush flush = Flush::kFiles)
+      : world(seed), options(log_options), has_journal(flush == Flush::kJournal) {
     if (!has_journal) return;
     world.MakeFolder("", [](Result<void>) {});
     world.RunAll();
@@ -236,7 +232,7 @@ class LogFixture {
   const bool has_journal;
   const PartitionId id{TopicId(Uuid::FromRandom(1, 1)), PartitionIndex(0)};
   // Some batches only.
-  RecentRoom recent;
+  RecentRoom recent{4 << 10};
   std::shared_ptr<IndexBudget> index_budget;
   std::unique_ptr<journal::Journal> journal;
   std::unique_ptr<Log> log;

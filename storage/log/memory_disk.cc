@@ -88,23 +88,11 @@ class MemoryFile : public host::File {
         [&world = world_, node = node_, path = path_, size, done = std::move(done)]() mutable {
           if (auto fault = world.Fault("truncate", path); !fault) return done(fault);
           node->now.resize(size);
-          node->reserved = 0;
           node->unsynced.push_back([size](std::string& file, std::mt19937_64& random) {
             if (random() % 2 == 0) file.resize(size);
           });
           done({});
         });
-  }
-  void Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) override {
-    world_.Post([&world = world_, node = node_, path = path_, end = offset + length,
-                 done = std::move(done)]() mutable {
-      if (auto fault = world.Fault("reserve", path); !fault) return done(fault);
-      if (!world.HasRoomFor(*node, end)) {
-        return done(Fail(Error::Kind::kFull, "no space left on device"));
-      }
-      node->reserved = std::max<size_t>(node->reserved, end);
-      done({});
-    });
   }
   void Size(Callback<void(Result<uint64_t>)> done) override {
     world_.Post([node = node_, done = std::move(done)]() mutable { done(node->now.size()); });
@@ -175,13 +163,13 @@ Result<void> MemoryWorld::Fault(const std::string& kind, const std::string& path
 
 size_t MemoryWorld::TotalSize() const {
   size_t size = 0;
-  for (const auto& [path, node] : names_) size += node->allocated();
+  for (const auto& [path, node] : names_) size += node->now.size();
   return size;
 }
 
 bool MemoryWorld::HasRoomFor(const Node& node, uint64_t end) const {
-  if (!capacity || end <= node.allocated()) return true;
-  return TotalSize() + (end - node.allocated()) <= *capacity;
+  if (!capacity || end <= node.now.size()) return true;
+  return TotalSize() + (end - node.now.size()) <= *capacity;
 }
 
 void MemoryWorld::ChangeName(const std::string& path, std::function<void(Names&)> change) {

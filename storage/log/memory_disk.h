@@ -33,8 +33,7 @@ class MemoryWorld : public host::Strand,
   void RunAll();
   // The machine stops: what was under way is gone, and so is some of what was not synced.
   void Crash();
-  // From now on, operations of this kind ("write", "sync", "reserve") on paths that contain `path`
-  // fail.
+  // From now on, operations of this kind ("write", "sync") on paths that contain `path` fail.
   void FailFrom(std::string kind, std::string path, Error error);
   void FailNoMore() { failures_.clear(); }
   // A read of the bytes in [from, to) of this file fails if it returns true.
@@ -56,18 +55,13 @@ class MemoryWorld : public host::Strand,
     now = now + time;
     wall_now.ms += std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
   }
-  // Timers never fire. A test that sets this collects them, and can run them itself.
-  std::optional<std::vector<Task>> timers;
   // All that is there, folders as well.
   std::vector<std::string> Paths() const;
   // The file as readers see it; nothing if it is not there.
   std::string* Find(const std::string& path);
 
   void Post(Task task) override { tasks_.push_back(std::move(task)); }
-  TimerId RunAt(Instant, Task task) override {
-    if (timers) timers->push_back(std::move(task));
-    return 0;
-  }
+  TimerId RunAt(Instant, Task) override { return 0; }
   void Cancel(TimerId) override {}
   Instant Now() const override { return now; }
   WallTime WallNow() const override { return wall_now; }
@@ -107,9 +101,6 @@ class MemoryWorld : public host::Strand,
     std::vector<std::function<void(std::string&, std::mt19937_64&)>> unsynced;
     // During a crash: where the last surviving write ends, and the bytes that it has lost.
     std::pair<uint64_t, std::string> torn;
-    size_t reserved = 0;
-
-    size_t allocated() const { return std::max(now.size(), reserved); }
   };
   using Names = std::map<std::string, std::shared_ptr<Node>>;
   struct NameChange {

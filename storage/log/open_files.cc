@@ -336,11 +336,6 @@ class OpenFiles::Named : public host::File {
       file.Truncate(size, Changed(std::move(entry), std::move(told)));
     });
   }
-  void Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) override {
-    Use<void>(std::move(done), [offset, length](host::File& file, auto told) {
-      file.Reserve(offset, length, std::move(told));
-    });
-  }
   void Size(Callback<void(Result<uint64_t>)> done) override {
     Use<uint64_t>(std::move(done), [](host::File& file, auto told) { file.Size(std::move(told)); });
   }

@@ -61,46 +61,19 @@ RecentRoom::~RecentRoom() {
 }
 
 void RecentRoom::EvictExcess() {
-  const size_t available = bytes_max_ - std::min(*lent_bytes_, bytes_max_ / 2) - *deferred_bytes_;
+  const size_t available = bytes_max_ - std::min(*lent_bytes_, bytes_max_ / 2);
   while (bytes_ > available) owners_.front()->DropFirst();
 }
 
-void DeferredMemory::Release(size_t bytes) {
-  if (bytes == 0) return;
-  bytes_ -= bytes;
-  *total_ -= bytes;
-}
-
-Pieces RecentBatches::Add(Offset base, Offset end, const Pieces& batch) {
-  if (room_ == nullptr) return batch;
+void RecentBatches::Add(Offset base, Offset end, const Pieces& batch) {
+  if (room_ == nullptr) return;
   CutTo(base);
-  Pieces kept = Kept(batch);
   const size_t charge = ChargeOf(batch);
-  if (charge > room_->bytes_max_) {
-    // It would push all others out, and go itself.
-    DropAll();
-    return kept;
-  }
+  // It would push all others out, and go itself.
+  if (charge > room_->bytes_max_) return DropAll();
   auto turn = room_->owners_.insert(room_->owners_.end(), this);
-  batches_.push_back({base, end, kept, turn});
+  batches_.push_back({base, end, Kept(batch), turn});
   room_->bytes_ += charge;
-  room_->EvictExcess();
-  return kept;
-}
-
-bool RecentBatches::CanDefer(size_t bytes, size_t batches) const {
-  return room_ != nullptr &&
-         *room_->deferred_bytes_ + bytes + (batches * kOverhead) <= room_->bytes_max_ / 4;
-}
-
-bool RecentBatches::IsShortOfDeferredMemory() const {
-  return room_ == nullptr || *room_->deferred_bytes_ > room_->bytes_max_ / 8;
-}
-
-void RecentBatches::Defer(const Pieces& batch, DeferredMemory* memory) {
-  if (!memory->total_) memory->total_ = room_->deferred_bytes_;
-  memory->bytes_ += ChargeOf(batch);
-  *memory->total_ += ChargeOf(batch);
   room_->EvictExcess();
 }
 

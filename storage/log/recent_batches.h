@@ -42,28 +42,8 @@ class RecentRoom {
   size_t bytes_ = 0;
   // Shared with the loans, which may outlive it.
   const std::shared_ptr<size_t> lent_bytes_ = std::make_shared<size_t>(0);
-  // The batches that no segment has yet take this much.
-  const std::shared_ptr<size_t> deferred_bytes_ = std::make_shared<size_t>(0);
   // Whose the batches are, in the order in which they came.
   std::list<RecentBatches*> owners_;
-};
-
-// Memory that the room has given up for batches whose write is deferred. It may outlive the room.
-class DeferredMemory {
- public:
-  DeferredMemory() = default;
-  DeferredMemory(const DeferredMemory&) = delete;
-  DeferredMemory& operator=(const DeferredMemory&) = delete;
-  ~DeferredMemory() { Release(bytes_); }
-
-  void Release(size_t bytes);
-  size_t bytes() const { return bytes_; }
-
- private:
-  friend class RecentBatches;
-
-  std::shared_ptr<size_t> total_;
-  size_t bytes_ = 0;
 };
 
 class RecentBatches {
@@ -77,8 +57,8 @@ class RecentBatches {
   void Enter(RecentRoom* room) { room_ = room; }
   void Leave();
 
-  // The next batch of the log. Returns it in pieces that keep no larger buffer alive.
-  Pieces Add(Offset base, Offset end, const Pieces& batch);
+  // The next batch of the log.
+  void Add(Offset base, Offset end, const Pieces& batch);
   // Whole batches from the one that holds `from`, or the first above it, none that begins at or
   // after `limit`, up to `max_bytes` but at least one. Nothing where they are not all here.
   std::optional<Batches> Read(Offset from, Offset limit, size_t max_bytes) const;
@@ -93,11 +73,6 @@ class RecentBatches {
   // Takes memory away from the batches of all logs, for as long as the result is held. Null if half
   // of it would be lent. One loan may be larger, so that a small cache still allows read-ahead.
   std::shared_ptr<const void> Borrow(size_t bytes);
-
-  // Deferred batches may take a quarter of the room, and should be written from half of that on.
-  bool CanDefer(size_t bytes, size_t batches) const;
-  bool IsShortOfDeferredMemory() const;
-  void Defer(const Pieces& batch, DeferredMemory* memory);
 
  private:
   friend class RecentRoom;

@@ -14,6 +14,7 @@
 #include "storage/journal/tail.h"
 #include "storage/log/files.h"
 #include "storage/log/folder.h"
+#include "storage/log/format/names.h"
 
 namespace weir::log {
 namespace {
@@ -88,6 +89,23 @@ host::Task<Result<JournalPointer>> OpenSavedJournal(host::Host host, std::string
 host::Task<Result<void>> RemoveSavedJournal(host::Host host, std::string folder) {
   CO_RETURN_IF_ERROR(co_await RemovePath(host.disk, PathIn(folder) + journal::kHeadCopySuffix));
   CO_RETURN_IF_ERROR(co_await RemovePath(host.disk, PathIn(folder)));
+  co_return co_await SyncFolderNames(host.disk, folder);
+}
+
+host::Task<Result<void>> SaveAsSegment(host::Host host, std::string folder, JournalCopies copies) {
+  CO_RETURN_IF_ERROR(co_await SyncFolderNames(host.disk, folder));
+  std::string batches;
+  for (const journal::Extent& extent : copies.tail) {
+    CO_ASSIGN_OR_RETURN(const Bytes batch, co_await copies.IntactCopyAt(extent.base));
+    batches += batch.view();
+  }
+  if (batches.empty()) co_return Result<void>();
+  const std::string inner = folder + "/from-journal";
+  CO_RETURN_IF_ERROR(co_await MakeFolder(host.disk, inner));
+  CO_RETURN_IF_ERROR(
+      co_await WriteWholeFile(host.disk, Concat(inner, "/", RecordsName(copies.tail.front().base)),
+                              std::move(batches), Durability::kSynced));
+  CO_RETURN_IF_ERROR(co_await SyncFolderNames(host.disk, inner));
   co_return co_await SyncFolderNames(host.disk, folder);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A log that cannot be opened, or is set aside, would hold the journal's space forever, so the
+// A log that cannot be opened would hold the journal's space forever, so the
 // journal forgets it. But the journal may have the only copy of its last batches. They are
 // therefore saved first, as a small journal of their own in the log's folder, from which the log is
 // recovered once it can be opened.
@@ -21,5 +21,9 @@ host::Task<Result<void>> SaveJournal(host::Host host, std::string folder, Journa
 host::Task<Result<std::unique_ptr<journal::Journal>>> OpenSavedJournal(host::Host host,
                                                                        std::string folder);
 host::Task<Result<void>> RemoveSavedJournal(host::Host host, std::string folder);
+
+// A log that is set aside is never opened again, so its batches go into a segment in the subfolder
+// `from-journal`, for Kafka's tools to read. It fails with kNotFound if there is no `folder`.
+host::Task<Result<void>> SaveAsSegment(host::Host host, std::string folder, JournalCopies copies);
 
 }  // namespace weir::log

@@ -83,35 +83,6 @@ std::string ReadsAfterLossOfAnEpochsFirstBatch() {
   return replica.Reads();
 }
 
-// The log fails before it has written its second batch, and is reopened from its files alone.
-std::string ReadsAfterFailure() {
-  Replica replica(EvenHistory(3), {.has_other_replicas = true}, Flush::kJournal);
-  replica.Fill(1);
-  for (const size_t i : {1U, 2U}) {
-    if (i == 2) replica.world.FailFrom("sync", "journal", {Error::Kind::kIo, "broken"});
-    EXPECT_TRUE(
-        replica.log->AppendAsFollower(Bytes::FromString(replica.history[i]), LeaderEpoch(2)));
-    replica.world.RunAll();
-  }
-  replica.world.FailNoMore();
-  replica.log.reset();
-  replica.journal.reset();
-  replica.Remove("journal");
-  replica.Open();
-  return replica.Reads();
-}
-
-// Returns how many batches are acknowledged although the disk has no space for them.
-std::string AcknowledgedOnFullDisk() {
-  Replica replica(EvenHistory(2), {.has_other_replicas = true}, Flush::kJournal);
-  replica.world.FailFrom("reserve", ".log", {Error::Kind::kFull, "full"});
-  replica.Fill(1);
-  replica.world.capacity = 0;
-  EXPECT_TRUE(replica.log->AppendAsFollower(Bytes::FromString(replica.history[1]), LeaderEpoch(2)));
-  replica.world.RunAll();
-  return std::to_string(replica.log->durable().value() - 1);
-}
-
 struct Planted {
   const char* bug;
   std::string (*reads)();
@@ -136,8 +107,6 @@ constexpr Planted kPlanted[] = {
     {"log: a damaged batch is served", ReadsAfterFlip<Stop::kClean, Flush::kJournal, 2>,
      "..x....."},
     {"log: damage is forgotten, not mended", ReadsAfterRepair, "........"},
-    {"log: a write is deferred without reserved space", AcknowledgedOnFullDisk, "0"},
-    {"log: a failure drops deferred batches", ReadsAfterFailure, "..-"},
 };
 
 class LogBug : public PlantedTest<Planted> {};

@@ -80,13 +80,14 @@ class LostQuorum : public WrittenCluster {
   void ExpectLaterSetAside(const std::string& node) {
     const auto segments =
         std::ranges::count_if(world().process(node).disk().Files(), [&](const std::string& path) {
-          return path.contains("set-aside/1/" + later_.ToString()) && path.ends_with(".log");
+          return path.contains("set-aside/1/" + later_.ToString()) && path.ends_with(".log") &&
+                 !path.contains("/from-journal/");
         });
     EXPECT_EQ(segments, 3) << node;
     const auto journals =
         std::ranges::count_if(world().process(node).disk().Files(), [&](const std::string& path) {
           return path.contains("set-aside/1/" + later_.ToString()) &&
-                 path.ends_with("/weir-journal");
+                 path.contains("/from-journal/");
         });
     EXPECT_GT(journals, 0) << node;
     EXPECT_TRUE(WasLogged("SET ASIDE: the recovered quorum does not know the replica " +

@@ -320,7 +320,7 @@ std::vector<std::string> FileTree::Files() const {
 
 uint64_t FileTree::TotalSize() const {
   uint64_t size = 0;
-  for (const std::string& file : Files()) size += Find(file)->allocated();
+  for (const std::string& file : Files()) size += Find(file)->content.now().size();
   return size;
 }
 

@@ -65,10 +65,6 @@ struct Node {
   Content content;
   std::map<std::string, std::shared_ptr<Node>> names;
   std::map<std::string, std::shared_ptr<Node>> stable_names;
-  // File::Reserve has allocated the file's space up to here.
-  uint64_t reserved = 0;
-
-  uint64_t allocated() const { return std::max<uint64_t>(content.now().size(), reserved); }
 };
 
 class FileTree {

@@ -123,23 +123,9 @@ class SimFile final : public host::File {
         return Tell<void>(std::move(done), std::unexpected(*failure));
       }
       node->content.Truncate(size);
-      node->reserved = 0;
       return Tell<void>(std::move(done), {});
     };
     Begin(DiskOperation::kTruncate, 0, UINT64_MAX, std::move(happen), Load{Load::Kind::kFree});
-  }
-
-  void Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) override {
-    CHECK(writable_) << path_ << " was opened for reading only";
-    auto happen = [node = node_, &disk = disk_, end = offset + length,
-                   done = std::move(done)]() mutable {
-      if (!disk.HasRoomFor(*node, end)) {
-        return Tell<void>(std::move(done), Fail(Error::Kind::kFull, "no space left on device"));
-      }
-      node->reserved = std::max(node->reserved, end);
-      return Tell<void>(std::move(done), {});
-    };
-    Begin(DiskOperation::kWrite, 0, 0, std::move(happen), Load());
   }
 
   void Size(Callback<void(Result<uint64_t>)> done) override {
@@ -454,11 +440,6 @@ std::optional<Error> SimDisk::DrawFailure(DiskOperation operation, const std::st
   return std::nullopt;
 }
 
-bool SimDisk::HasRoomFor(const Node& node, uint64_t end) const {
-  if (!faults_.capacity || end <= node.allocated()) return true;
-  return tree_.TotalSize() + (end - node.allocated()) <= *faults_.capacity;
-}
-
 Result<void> SimDisk::WriteNow(Node& node, const std::string& path, uint64_t offset,
                                const Pieces& pieces) {
   Bytes all = Join(pieces);
@@ -466,7 +447,8 @@ Result<void> SimDisk::WriteNow(Node& node, const std::string& path, uint64_t off
   std::optional<Error> failure = DrawFailure(DiskOperation::kWrite, path, true);
   uint64_t size = node.content.now().size();
   uint64_t end = offset + all.size();
-  if (!failure && !HasRoomFor(node, end)) {
+  if (!failure && faults_.capacity && end > size &&
+      tree_.TotalSize() + (end - size) > *faults_.capacity) {
     failure = Error{Error::Kind::kFull, "cannot write \"" + path + "\": no space left on device"};
   }
   if (!failure) {

@@ -129,7 +129,6 @@ class SimDisk {
   Duration DrawLatency(DiskOperation kind);
   // An error to answer instead of doing `operation`, or none.
   std::optional<Error> DrawFailure(DiskOperation operation, const std::string& path, bool changes);
-  bool HasRoomFor(const Node& node, uint64_t end) const;
   Result<void> WriteNow(Node& node, const std::string& path, uint64_t offset, const Pieces& pieces);
   Result<std::shared_ptr<Node>> OpenNow(const std::string& path, host::OpenMode mode);
 

@@ -91,14 +91,6 @@ TEST_F(PosixDiskTest, TakesNoMemoryForWhatIsNotThere) {
   EXPECT_EQ(read->view(), "ort");
 }
 
-TEST_F(PosixDiskTest, ReservesSpaceWithoutGrowingTheFile) {
-  auto file = Open("reserved", OpenMode::kCreate);
-  ASSERT_TRUE(Write(**file, 0, {Bytes::FromString("short")}));
-  ASSERT_TRUE(
-      Wait<Result<void>>([&](auto done) { (*file)->Reserve(5, 1 << 20, std::move(done)); }));
-  EXPECT_EQ(Read(**file, 0, 100).value().view(), "short");
-}
-
 TEST_F(PosixDiskTest, NamesThePathAndTheReason) {
   auto missing = Open("no/such", OpenMode::kRead);
   ASSERT_FALSE(missing);

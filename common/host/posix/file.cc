@@ -277,15 +277,6 @@ Result<void> OpenedFile::Truncate(uint64_t size) {
   return {};
 }
 
-// Any other error means that the file system lacks the call, or will show in the write itself.
-Result<void> OpenedFile::Reserve(uint64_t offset, uint64_t length) {
-  const WatchedOperation watched("reserve", path_);
-  const int result = TEMP_FAILURE_RETRY(
-      fallocate(fd_, FALLOC_FL_KEEP_SIZE, static_cast<off_t>(offset), static_cast<off_t>(length)));
-  if (result == 0 || (errno != ENOSPC && errno != EDQUOT)) return {};
-  return SystemFailure(errno, "reserve space in " + path_);
-}
-
 Result<uint64_t> OpenedFile::Size() const {
   struct stat status{};
   if (fstat(fd_, &status) != 0) return SystemFailure(errno, "size of " + path_);
@@ -354,11 +345,6 @@ void PosixFile::Truncate(uint64_t size, Callback<void(Result<void>)> done) {
   threads_->slow.Submit(
       threads_->Gated({Kind::kFree}, [file = file_, size] { return file->Truncate(size); }),
       std::move(done));
-}
-
-void PosixFile::Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) {
-  auto reserve = [file = file_, offset, length] { return file->Reserve(offset, length); };
-  threads_->writing.Submit(threads_->Gated({}, std::move(reserve)), std::move(done));
 }
 
 void PosixFile::Size(Callback<void(Result<uint64_t>)> done) {

@@ -38,7 +38,6 @@ class OpenedFile {
   Result<void> WriteSynced(uint64_t offset, const Pieces& data);
   Result<void> Sync();
   Result<void> Truncate(uint64_t size);
-  Result<void> Reserve(uint64_t offset, uint64_t length);
   Result<uint64_t> Size() const;
 
  private:
@@ -128,7 +127,6 @@ class PosixFile : public File {
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override;
   void Sync(Callback<void(Result<void>)> done) override;
   void Truncate(uint64_t size, Callback<void(Result<void>)> done) override;
-  void Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) override;
   void Size(Callback<void(Result<uint64_t>)> done) override;
 
  private:

@@ -49,8 +49,7 @@ class UnsyncedWrites {
   DiskOperation Write(uint64_t bytes, WriteHint hint) {
     bytes_ += bytes;
     const bool is_lazy = hint == WriteHint::kLazy || hint == WriteHint::kBackground;
-    const bool is_journaled = hint == WriteHint::kJournaled || hint == WriteHint::kAcknowledged;
-    is_awaited_ = is_awaited_ || (!is_lazy && !is_journaled);
+    is_awaited_ = is_awaited_ || (!is_lazy && hint != WriteHint::kJournaled);
     return {is_lazy ? DiskOperation::Kind::kLazyWrite : DiskOperation::Kind::kWrite, bytes};
   }
 

@@ -73,13 +73,7 @@ class FencedDisk::GuardedFile final : public File {
   void WriteHinted(uint64_t offset, Pieces data, host::WriteHint hint,
                    Callback<void(Result<void>)> done) override {
     state_->Change<void>(std::move(done), [&](auto watched) {
-      file_->WriteHinted(offset, std::move(data), hint,
-                         [hint, watched = std::move(watched)](Result<void> wrote) mutable {
-                           // Only the journal has these bytes now, and only a restart replays it.
-                           const bool is_lost = !wrote && hint == host::WriteHint::kAcknowledged;
-                           if (is_lost) wrote.error().kind = Error::Kind::kIo;
-                           watched(std::move(wrote));
-                         });
+      file_->WriteHinted(offset, std::move(data), hint, std::move(watched));
     });
   }
   void WriteSynced(uint64_t offset, Pieces data, Callback<void(Result<void>)> done) override {
@@ -93,10 +87,6 @@ class FencedDisk::GuardedFile final : public File {
   void Truncate(uint64_t size, Callback<void(Result<void>)> done) override {
     state_->Change<void>(std::move(done),
                          [&](auto watched) { file_->Truncate(size, std::move(watched)); });
-  }
-  void Reserve(uint64_t offset, uint64_t length, Callback<void(Result<void>)> done) override {
-    state_->Change<void>(std::move(done),
-                         [&](auto watched) { file_->Reserve(offset, length, std::move(watched)); });
   }
   void Size(Callback<void(Result<uint64_t>)> done) override { file_->Size(std::move(done)); }
 

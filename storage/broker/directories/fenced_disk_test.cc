@@ -35,8 +35,6 @@ class CachedFile : public host::File {
                    Callback<void(Result<void>)> /*done*/) override {}
   void Sync(Callback<void(Result<void>)> /*done*/) override {}
   void Truncate(uint64_t /*size*/, Callback<void(Result<void>)> /*done*/) override {}
-  void Reserve(uint64_t /*offset*/, uint64_t /*length*/,
-               Callback<void(Result<void>)> /*done*/) override {}
   void Size(Callback<void(Result<uint64_t>)> /*done*/) override {}
 };
 
@@ -48,22 +46,6 @@ class CachedDisk : public log::MemoryWorld {
     Post([done = std::move(done)]() mutable { done(std::make_shared<CachedFile>()); });
   }
 };
-
-TEST(FencedDisk, AFullDiskIsBrokenIfItRefusesAcknowledgedBytes) {
-  log::MemoryWorld world;
-  int failures = 0;
-  FencedDisk fenced(world, world, [&](const Error&) { ++failures; });
-  world.MakeFolder("", [](const Result<void>&) {});
-  std::shared_ptr<host::File> file;
-  fenced.Open("f", host::OpenMode::kCreate, [&](const auto& opened) { file = opened.value(); });
-  world.RunAll();
-  world.capacity = 0;
-  for (const auto hint : {host::WriteHint::kJournaled, host::WriteHint::kAcknowledged}) {
-    file->WriteHinted(0, {Bytes::FromString("x")}, hint, [](const Result<void>&) {});
-    world.RunAll();
-    EXPECT_EQ(failures, hint == host::WriteHint::kAcknowledged ? 1 : 0);
-  }
-}
 
 TEST(FencedDisk, PassesAnUncachedReadOnAsOpenFilesDoesAboveIt) {
   CachedDisk world;

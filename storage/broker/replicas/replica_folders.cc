@@ -72,7 +72,7 @@ host::Task<Result<void>> ForgetStray(host::Host host, journal::Journal* journal,
   if (kept_in) {
     const log::JournalCopies copies{
         .journal = journal, .partition = id, .tail = journal->TailOf(id)};
-    const auto saved = co_await log::SaveJournal(host, *kept_in, copies);
+    const auto saved = co_await log::SaveAsSegment(host, *kept_in, copies);
     LOG_IF(ERROR, !saved && saved.error().kind != Error::Kind::kNotFound)
         << "cannot save the latest records of " << *kept_in << ": " << saved.error();
   }

@@ -44,7 +44,6 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   // Where the log's start divides its first batch, that begins below what was there.
   syncer_.Append(std::max(ends.end, ends.start), header, pending.pieces);
   if (pending.begins) BeginPlanned(header.base_offset, now);
-  if (pending.begins || pending.is_essential) undeferred_end_ = header.end_offset();
   planned_.Add(header, log_.options.index_interval_bytes, nullptr);
   log_.folds.epochs.Assign(header.leader_epoch, header.base_offset);
   log_.folds.producers.Apply(header);
@@ -81,7 +80,6 @@ void Appender::BeginPlanned(Offset base, WallTime now) {
 
 void Appender::PlanFromFiles() {
   is_first_ = true;
-  undeferred_end_ = Offset(0);
   BeginPlanned(log_.ends.end, log_.host.clock.WallNow());
   if (!log_.segments.has_active()) return;
   planned_ = log_.segments.back()->file.fold;
@@ -89,69 +87,12 @@ void Appender::PlanFromFiles() {
 }
 
 void Appender::Start() {
-  if (log_.turns.MayWrite() && !pending_.empty() && !MayDefer()) log_.Spawn(Loop());
-}
-
-// It answers for all pending batches together.
-bool Appender::MayDefer() const {
-  return syncer_.MayAwaitJournal() && undeferred_end_ <= log_.ends.written &&
-         !log_.turns.HasChanges() && files_.open_active() &&
-         files_.write_behind().HasRoomFor(planned_.bytes - log_.segments.back()->bytes(),
-                                          pending_.size());
-}
-
-void Appender::Resume() {
-  if (!log_.turns.MayWrite() || pending_.empty()) return;
-  if (!MayDefer()) return log_.Spawn(Loop());
-  const Offset committed = syncer_.committed();
-  uint64_t bytes = 0;
-  while (!pending_.empty() && pending_.front().header.end_offset() <= committed) {
-    Pending& next = pending_.front();
-    Identify(next, log_.segments.back()->bytes());
-    files_.write_behind().Add(files_.open_active(), std::move(next.pieces));
-    Fold(next);
-    bytes += next.header.size();
-    pending_.pop_front();
-  }
-  if (bytes == 0) return;
-  Wrote(bytes);
-  ReportWritten();
-}
-
-void Appender::Identify(const Pending& pending, uint64_t position) {
-  const Bytes marker = pending.header.is_control() ? Join(pending.pieces) : Bytes();
-  log_.segments.back()->identifiers->Add(Identifier::Of(pending.header, position, marker.view()),
-                                         pending.is_essential);
-}
-
-void Appender::Fold(const Pending& pending) {
-  Segment& segment = *log_.segments.back();
-  SegmentFold& fold = segment.file.fold;
-  fold.Add(pending.header, log_.options.index_interval_bytes, segment.indexes.get());
-  if (pending.marks) recovery_point_.Move({fold, pending.marks});
-}
-
-void Appender::Wrote(uint64_t bytes) {
-  Segment& segment = *log_.segments.back();
-  segment.identifiers->BatchesWritten();
-  segment.file.written_at = log_.host.clock.WallNow();
-  log_.ends.written = segment.end();
-  CHECK_LE(log_.ends.written, log_.ends.end);
-  syncer_.Wrote(bytes);
-}
-
-// Each event may destroy the log.
-void Appender::ReportWritten() {
-  if (syncer_.JournalsAll()) files_.write_behind().Schedule(files_.open_active());
-  syncer_.Start();
-  recovery_point_.Start();
-  log_.events->OnWritten(log_.ends.written);
-  if (!log_.turns.is_abandoned()) syncer_.TellDurable();
+  if (log_.turns.MayWrite() && !pending_.empty()) log_.Spawn(Loop());
 }
 
 host::Task<void> Appender::Loop() {
   Turns::Busy busy(log_.turns, Work::kWrite);
-  while (!log_.turns.failed() && !pending_.empty() && !MayDefer()) {
+  while (!log_.turns.failed() && !pending_.empty()) {
     std::vector<Pending> group = TakeGroup();
     auto wrote = co_await WriteGroup(std::move(group));
     if (log_.turns.is_abandoned()) break;
@@ -159,7 +100,11 @@ host::Task<void> Appender::Loop() {
       log_.Fail(wrote.error());
       break;
     }
-    ReportWritten();
+    syncer_.Start();
+    recovery_point_.Start();
+    log_.events->OnWritten(log_.ends.written);
+    if (log_.turns.is_abandoned()) break;
+    syncer_.TellDurable();
     if (log_.turns.is_abandoned()) break;
     const auto identifiers = log_.segments.back()->identifiers;
     if (!identifiers->is_full()) continue;
@@ -168,7 +113,6 @@ host::Task<void> Appender::Loop() {
     if (!wrote) log_.Fail(wrote.error());
   }
   busy.End();
-  Resume();
   // The journal asks once. It may have asked while the last batch was on its way, or a roll was
   // past its sync: also where that then failed.
   syncer_.Start();
@@ -199,7 +143,9 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
   Pieces pieces;
   uint64_t bytes = 0;
   for (Pending& pending : group) {
-    Identify(pending, segment->bytes() + bytes);
+    const Bytes marker = pending.header.is_control() ? Join(pending.pieces) : Bytes();
+    identifiers->Add(Identifier::Of(pending.header, segment->bytes() + bytes, marker.view()),
+                     pending.is_essential);
     bytes += pending.header.size();
     for (Bytes& piece : pending.pieces) pieces.push_back(std::move(piece));
   }
@@ -208,8 +154,16 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
   if (!wrote) {
     co_return std::unexpected(wrote.error().While("writing " + log_.RecordsPath(segment->base())));
   }
-  for (const Pending& pending : group) Fold(pending);
-  Wrote(bytes);
+  for (const Pending& pending : group) {
+    SegmentFold& fold = segment->file.fold;
+    fold.Add(pending.header, log_.options.index_interval_bytes, segment->indexes.get());
+    if (pending.marks) recovery_point_.Move({fold, pending.marks});
+  }
+  identifiers->BatchesWritten();
+  segment->file.written_at = log_.host.clock.WallNow();
+  log_.ends.written = segment->end();
+  CHECK_LE(log_.ends.written, log_.ends.end);
+  syncer_.Wrote(bytes);
   co_return Result<void>();
 }
 

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The end of the log that grows: what has its offsets and is not written yet, and the segment that
 // it goes to. One write is under way at a time; what comes meanwhile goes together with the next.
-//
-// Small batches are not written here. They wait for the journal's commit, and then go to
-// WriteBehind.
 #pragma once
 
 #include <vector>
@@ -28,8 +25,6 @@ class Appender {
   // The log's start divides its first batch, which has an epoch of its own.
   void BeginBelowStart(Offset base);
   void Start();
-  // As Start, but it also defers the writes of what the journal has committed, and reports that.
-  void Resume();
   // Whether the batches come from a leader, which is where consumers usually read them.
   void set_is_follower(bool is_follower) { is_follower_ = is_follower; }
 
@@ -67,11 +62,6 @@ class Appender {
   };
 
   void BeginPlanned(Offset base, WallTime now);
-  bool MayDefer() const;
-  void Identify(const Pending& pending, uint64_t position);
-  void Fold(const Pending& pending);
-  void Wrote(uint64_t bytes);
-  void ReportWritten();
   host::Task<void> Loop();
   std::vector<Pending> TakeGroup();
   host::Task<Result<void>> WriteGroup(std::vector<Pending> group);
@@ -85,8 +75,6 @@ class Appender {
   RecoveryPoint& recovery_point_;
 
   CompactQueue<Pending> pending_;
-  // The batches up to this offset must be in the file before they count as written.
-  Offset undeferred_end_;
   // The segment that the last pending batch goes to, with all that is pending.
   SegmentFold planned_;
   int64_t planned_jitter_ms_ = 0;

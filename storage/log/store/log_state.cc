@@ -47,9 +47,6 @@ void LogState::Fail(const Error& error) {
   }
   turns.Fail(std::move(failure));
   give_up();
-}
-
-void LogState::ReportFailure() const {
   if (events != nullptr) events->OnFailed(*turns.failed());
 }
 

@@ -68,16 +68,13 @@ struct LogState {
 
   // What is spawned holds its parts.
   std::weak_ptr<void> owner;
-  // The log takes nothing more: what waits to be written goes. It ends with ReportFailure.
-  std::function<void()> give_up = [this] { ReportFailure(); };
-  // The journal has committed batches, or wants them in the files.
-  std::function<void()> resume_writing = [] {};
+  // The log takes nothing more: what waits to be written goes.
+  std::function<void()> give_up = [] {};
 
   std::string Path(std::string_view name) const { return folder + "/" + std::string(name); }
   std::string RecordsPath(Offset base) const { return Path(RecordsName(base)); }
 
   void Fail(const Error& error);
-  void ReportFailure() const;
   // Why nothing begins any more.
   std::unexpected<Error> Over() const;
   std::unexpected<Error> Changed() const;

@@ -97,7 +97,6 @@ host::Task<Result<void>> RecoveryPoint::Advance(Mark mark) {
 
 host::Task<Result<void>> RecoveryPoint::SaveWritten(Folds folds) {
   DropMark();
-  CO_RETURN_IF_ERROR(co_await files_.ReleaseReservation());
   if (!PLANTED_BUG("log: a checkpoint before what it tells of")) {
     if (auto synced = co_await syncer_.SyncWritten(); !synced) co_return synced;
   }

@@ -73,10 +73,7 @@ host::Task<Result<SegmentScan>> SegmentFiles::Scan(SegmentPointer segment, ScanO
   options.epochs = &log_.folds.epochs;
   host::Disk& disk = log_.host.disk;
   if (options.cache == PageCache::kBypass) {
-    CO_ASSIGN_OR_RETURN(SegmentScan scan,
-                        co_await OpenScan(&disk, log_.folder, segment, std::move(options)));
-    if (log_.segments.IsActive(segment)) CO_RETURN_IF_ERROR(co_await write_behind_.Drain());
-    co_return std::move(scan);
+    co_return co_await OpenScan(&disk, log_.folder, segment, std::move(options));
   }
   const Segments::Seen seen = log_.segments.seen();
   Reader reader = reader_.segment == segment ? reader_ : Reader{.segment = segment};
@@ -90,16 +87,11 @@ host::Task<Result<SegmentScan>> SegmentFiles::Scan(SegmentPointer segment, ScanO
                         co_await OpenIdentifiers(&disk, log_.folder, segment->base()));
   }
   if (seen == log_.segments.seen() && !log_.turns.is_closed()) reader_ = reader;
-  // The scan fixes its end first, because more batches can be deferred during the drain.
-  SegmentScan scan =
-      ScanOf(log_.folder, *segment, reader.records, reader.identifiers, std::move(options));
-  if (log_.segments.IsActive(segment)) CO_RETURN_IF_ERROR(co_await write_behind_.Drain());
-  co_return std::move(scan);
+  co_return ScanOf(log_.folder, *segment, reader.records, reader.identifiers, std::move(options));
 }
 
 host::Task<Result<FilePointer>> SegmentFiles::Active() {
   CHECK(log_.segments.has_active());
-  if (!write_behind_.is_empty()) CO_RETURN_IF_ERROR(co_await write_behind_.Drain());
   SegmentPointer segment = log_.segments.back();
   if (!segment->indexes) {
     if (auto loaded = co_await Load(segment); !loaded) co_return std::unexpected(loaded.error());
@@ -120,27 +112,8 @@ host::Task<Result<FilePointer>> SegmentFiles::Active() {
   co_return opened;
 }
 
-const FilePointer& SegmentFiles::open_active() const {
-  static const FilePointer kNone;
-  if (!active_ || !log_.segments.has_active()) return kNone;
-  const Segment& active = *log_.segments.back();
-  return active.indexes && active.identifiers ? active_ : kNone;
-}
-
-host::Task<Result<void>> SegmentFiles::ReleaseReservation() {
-  if (!log_.segments.has_active() || !write_behind_.has_unused_space()) co_return Result<void>();
-  CO_ASSIGN_OR_RETURN(FilePointer file, co_await Active());
-  co_return co_await write_behind_.ReleaseReservation(std::move(file));
-}
-
-void SegmentFiles::SetActive(FilePointer file) {
-  CHECK(write_behind_.is_empty());
-  write_behind_.ForgetReservation();
-  active_ = std::move(file);
-}
-
 void SegmentFiles::ActiveClosed() {
-  SetActive(nullptr);
+  active_ = nullptr;
   log_.segments.back()->identifiers = nullptr;
   CountClosed(log_.segments.back());
   loaded_.push_back(log_.segments.back());

@@ -9,14 +9,13 @@
 #include "storage/log/files.h"
 #include "storage/log/index_budget.h"
 #include "storage/log/store/log_state.h"
-#include "storage/log/store/write_behind.h"
 
 namespace weir::log {
 
 class SegmentFiles {
  public:
   // `log` outlives it.
-  explicit SegmentFiles(LogState& log) : log_(log), write_behind_(&log) {}
+  explicit SegmentFiles(LogState& log) : log_(log) {}
   SegmentFiles(const SegmentFiles&) = delete;
   SegmentFiles& operator=(const SegmentFiles&) = delete;
   ~SegmentFiles();
@@ -36,16 +35,10 @@ class SegmentFiles {
   // to read the disk itself.
   host::Task<Result<SegmentScan>> Scan(SegmentPointer segment, ScanOptions options);
   // The active segment's, to be written; its indexes and its writer of identifiers come with it.
-  // It has all batches that were deferred before the call.
   host::Task<Result<FilePointer>> Active();
-  // The same file without those batches, or null if Active would have to open or load anything.
-  const FilePointer& open_active() const;
-  WriteBehind& write_behind() { return write_behind_; }
-  // For an active segment that is about to be closed.
-  host::Task<Result<void>> ReleaseReservation();
 
   // The active segment is a new one, or was cut; null: there is none.
-  void SetActive(FilePointer file);
+  void SetActive(FilePointer file) { active_ = std::move(file); }
   // The last segment is closed, and will be read.
   void ActiveClosed();
 
@@ -68,7 +61,6 @@ class SegmentFiles {
   uint32_t counted_entries_ = 0;
   // Opened with the first write.
   FilePointer active_;
-  WriteBehind write_behind_;
   // Of the segment that was read last.
   struct Reader {
     SegmentPointer segment;

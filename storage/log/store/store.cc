@@ -4,7 +4,6 @@
 #include <glog/logging.h>
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -47,17 +46,7 @@ Store::Store(host::Host host, std::string folder, LogOptions options, LogEvents*
   log_.give_up = [this] {
     appender_.GiveUp();
     syncer_.GiveUpUnwritten();
-    log_.Spawn(DrainAndReportFailure());
   };
-  log_.resume_writing = [this] { appender_.Resume(); };
-}
-
-host::Task<void> Store::DrainAndReportFailure() {
-  if (!PLANTED_BUG("log: a failure drops deferred batches")) {
-    auto drained = co_await files_.write_behind().DrainAfterFailure();
-    if (!drained) log_.turns.Fail(drained.error());
-  }
-  log_.ReportFailure();
 }
 
 host::Task<Result<void>> Store::Join(InDirectory journal, JournalCopies copies) {
@@ -102,11 +91,11 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
   }
   header.base_offset = log_.ends.end;
   header.leader_epoch = epoch;
-  Pieces pieces = log_.recent.Add(header.base_offset, header.end_offset(),
-                                  admitted->Stamped(header.base_offset, epoch));
+  Pieces pieces = admitted->Stamped(header.base_offset, epoch);
   appender_.set_is_follower(false);
   appender_.Add(header, pieces, now);
   first_sequences_.Erase(header.producer_id);
+  log_.recent.Add(header.base_offset, header.end_offset(), pieces);
   appender_.Start();
   return Appended{header.base_offset, header.last_offset(), false,
                   append_time(header.max_timestamp), std::move(pieces)};
@@ -171,8 +160,9 @@ Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
   appender_.set_is_follower(true);
   if (next < log_.ends.end) appender_.BeginBelowStart(next);
   for (auto& [header, bytes] : *admitted) {
-    appender_.Add(header, log_.recent.Add(header.base_offset, header.end_offset(), {bytes}), now);
+    appender_.Add(header, {bytes}, now);
     first_sequences_.Erase(header.producer_id);
+    log_.recent.Add(header.base_offset, header.end_offset(), {bytes});
   }
   if (PLANTED_BUG("log: a follower forgets producers")) producers = before;
   if (next < log_.ends.start) epochs.DropBefore(log_.ends.start);
@@ -237,7 +227,6 @@ void Store::Close(Callback<void(Result<void>)> done) {
 host::Task<Result<void>> Store::Change(host::Task<Result<void>> change, Then then) {
   Turns& turns = log_.turns;
   co_await host::Yield(log_.host.strand);
-  appender_.Start();
   co_await turns.BeforeChange();
   Turns::Busy busy(turns, Work::kChange);
   Result<void> changed;
@@ -247,8 +236,6 @@ host::Task<Result<void>> Store::Change(host::Task<Result<void>> change, Then the
     changed = co_await std::move(change);
   }
   if (!changed && !turns.is_closed()) log_.Fail(changed.error());
-  // The caller takes an error for the log's failure.
-  if (!changed) std::ignore = co_await files_.write_behind().DrainAfterFailure();
   if (then == Then::kLeaveJournal) syncer_.Leave();
   turns.ChangeDone();
   busy.End();

@@ -107,7 +107,6 @@ class Store {
   void ExpireProducers();
   Answer<void> MayAppend(LeaderEpoch epoch) const;
   Offset NextFromLeader(const Bytes& batches) const;
-  host::Task<void> DrainAndReportFailure();
   enum class Then { kGoOn, kLeaveJournal };
   // When all else has come to rest.
   host::Task<Result<void>> Change(host::Task<Result<void>> change, Then then);

@@ -26,14 +26,8 @@ std::unique_ptr<Journaled> Syncer::Attach(InDirectory journal) {
     };
   };
   Journaled::Hooks hooks{
-      .committed = told([this] {
-        if (journaled_) log_.resume_writing();
-        if (!log_.turns.is_abandoned()) TellDurable();
-      }),
-      .wants_sync = told([this] {
-        if (journaled_) log_.resume_writing();
-        Start();
-      }),
+      .committed = told([this] { TellDurable(); }),
+      .wants_sync = told([this] { Start(); }),
       .failed = told([this](const Error& error) { log_.Fail(error); }),
       .hold = [weak = log_.owner] { return weak.lock(); },
   };

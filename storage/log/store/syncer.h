@@ -28,10 +28,6 @@ class Syncer {
   void Append(Offset base, const records::BatchHeader& header, const Pieces& pieces);
   // Whether every batch that is not yet durable has gone to the journal.
   bool JournalsAll() const { return journaled_ && !journaled_->is_bypassed(); }
-  // Whether, beyond that, the journal is not waiting for this log's files.
-  bool MayAwaitJournal() const { return JournalsAll() && !journaled_->is_asked(); }
-  // Only while JournalsAll.
-  Offset committed() const { return journaled_->committed(); }
   // So many bytes more are in the files, up to ends.written.
   void Wrote(uint64_t bytes);
   // Begins to sync, if that is due.

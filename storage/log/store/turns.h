@@ -28,8 +28,6 @@ enum class Work : uint8_t {
   kArrange,  // Files come and go, or the checkpoint is written.
   kChange,   // The log is cut, emptied or closed: all else stands still.
   kUpkeep,
-  kWriteBack,  // Deferred batches go into the active file.
-  kReserve,    // Space is reserved in the active file.
 };
 
 class Turns {
@@ -62,11 +60,8 @@ class Turns {
   bool MayKeep() const {
     return !IsAny({Work::kUpkeep}) && !failed_ && !is_closed_ && changes_ == 0;
   }
-  bool MayWriteBack() const { return !IsAny({Work::kWriteBack}); }
-  bool MayReserve() const { return !IsAny({Work::kReserve}); }
   bool MayRead() const { return !is_closed_ && changes_ == 0; }
 
-  host::Task<void> After(Work work) { return Until({work}); }
   host::Task<void> BeforeRoll() { return Until({Work::kSync, Work::kArrange}); }
   host::Task<void> BeforeArranging() { return Until({Work::kArrange, Work::kChange}); }
   host::Task<void> BeforeChange() {
