@@ -93,7 +93,8 @@ host::Task<Result<void>> RemoveSavedJournal(host::Host host, std::string folder)
 }
 
 host::Task<Result<void>> SaveAsSegment(host::Host host, std::string folder, JournalCopies copies) {
-  CO_RETURN_IF_ERROR(co_await SyncFolderNames(host.disk, folder));
+  CO_RETURN_IF_ERROR(co_await host::Await<Result<std::vector<std::string>>>(
+      [&](auto done) { host.disk.List(folder, std::move(done)); }));
   std::string batches;
   for (const journal::Extent& extent : copies.tail) {
     CO_ASSIGN_OR_RETURN(const Bytes batch, co_await copies.IntactCopyAt(extent.base));

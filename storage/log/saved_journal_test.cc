@@ -26,6 +26,8 @@ class CrashedLog : public LogFixture {
  public:
   CrashedLog() : LogFixture({}, 1, Flush::kJournal) {
     options.topic = id.topic;
+    // A smaller journal would have the segment synced.
+    journal_options = {.bytes = 256 << 10, .step_bytes = 256 << 10};
     Open();
     AppendEach(1);
     Close();
