@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
+#include <tuple>
 
 #include "common/base/planted_bug.h"
 #include "common/host/sleep.h"
@@ -191,6 +193,7 @@ void Writer::Abandon() {
   abandoned_ = true;
   told_.clear();
   auto dropped = std::exchange(waiting_, {});
+  auto closed = std::exchange(closed_, nullptr);
   std::vector<StreamEvents*> attached;
   for (auto& [partition, seat] : seats_) {
     if (seat.events != nullptr) attached.push_back(std::exchange(seat.events, nullptr));
@@ -210,6 +213,9 @@ void Writer::Retry() {
 
 host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
   self->committing_ = true;
+  // A host that ends destroys this coroutine. Whoever waits for the journal may also own it.
+  const auto abandon = [](Writer* writer) { writer->Abandon(); };
+  std::unique_ptr<Writer, decltype(abandon)> unfinished(self.get());
   // What else this turn of the strand brings goes along.
   co_await host::Yield(self->host_.strand);
   while (!self->failed_ && !self->abandoned_) {
@@ -233,6 +239,7 @@ host::Task<void> Writer::CommitLoop(std::shared_ptr<Writer> self) {
       self->Fail(wrote.error().While("writing " + self->path_));
     }
   }
+  std::ignore = unfinished.release();
   self->committing_ = false;
   self->Ended();
 }
