@@ -14,6 +14,7 @@
 #include "common/base/error.h"
 #include "common/base/ids.h"
 #include "common/base/planted_bug.h"
+#include "common/codec/big_endian.h"
 #include "common/host/task.h"
 #include "common/records/batch.h"
 #include "storage/log/damage.h"
@@ -27,6 +28,15 @@ namespace {
 constexpr char kCutShort[] = "the file is missing, or ends within or before this batch";
 
 ScannedBatch CorruptBatch(std::string fault) { return {.fault = std::move(fault)}; }
+
+// Its length may still be intact, and lead to the next batch.
+ScannedBatch CorruptBatch(std::string fault, std::string_view header, uint64_t size_max) {
+  constexpr size_t kLengthAt = records::kLengthCountsFrom - sizeof(uint32_t);
+  const uint64_t size =
+      records::kLengthCountsFrom + codec::LoadBigEndian<uint32_t>(header.data() + kLengthAt);
+  const bool is_possible = size >= records::kHeaderBytes && size <= size_max;
+  return {.identifier = {.size = is_possible ? size : 0}, .fault = std::move(fault)};
+}
 
 }  // namespace
 
@@ -115,8 +125,8 @@ std::optional<ScannedBatch> SegmentScan::Parse(uint64_t position, uint64_t limit
   if (!bytes) return std::nullopt;
   if (bytes->size() < records::kHeaderBytes) return CorruptBatch(kCutShort);
   const auto header = records::ParseHeader(*bytes);
-  if (!header) return CorruptBatch(header.error().message);
-  if (std::string fault = check(*header); !fault.empty()) return CorruptBatch(std::move(fault));
+  std::string fault = header ? check(*header) : header.error().message;
+  if (!fault.empty()) return CorruptBatch(std::move(fault), *bytes, limit - position);
   if (position + header->size() > limit) {
     return CorruptBatch(limit == end_.position ? kCutShort : "the batch is longer than its place");
   }
@@ -126,7 +136,7 @@ std::optional<ScannedBatch> SegmentScan::Parse(uint64_t position, uint64_t limit
     if (bytes->size() < header->size()) return CorruptBatch(kCutShort);
     const auto whole = records::ParseBatch(*bytes);
     if (!whole && !PLANTED_BUG("log: a damaged batch is served")) {
-      return ScannedBatch{.identifier = {.size = header->size()}, .fault = whole.error().message};
+      return CorruptBatch(whole.error().message, *bytes, limit - position);
     }
   }
   return ScannedBatch{

@@ -62,6 +62,18 @@ TEST(UnidentifiedSegment, IsCorruptUpToTheNextIndexEntryIfItsHeaderIs) {
   t.ExpectHeals();
 }
 
+TEST(UnidentifiedSegment, LosesOnlyTheBatchWhoseHeaderIsCorruptIfItsLengthIsIntact) {
+  constexpr size_t kMagicByte = 16;
+  for (const size_t byte : {kOffsetByte, kEpochByte, kMagicByte}) {
+    SCOPED_TRACE(byte);
+    OldReplica t;
+    t.Flip(1, byte);
+    t.Open();
+    EXPECT_EQ(t.Reads(), ".x..............");
+    t.ExpectHeals();
+  }
+}
+
 TEST(UnidentifiedSegment, NoticesAFlipInAFieldThatTheChecksumOmits) {
   for (const size_t byte : {kOffsetByte, kLengthByte, kEpochByte}) {
     for (const unsigned bit : {0U, 1U, 4U}) {
