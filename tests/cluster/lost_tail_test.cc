@@ -9,7 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "common/metadata/features.h"
 #include "common/metadata/records.h"
+#include "controller/controller.h"
 #include "controller/decide/draft.h"
 #include "storage/broker/directories/high_watermarks.h"
 #include "storage/storage_node.h"
