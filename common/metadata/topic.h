@@ -74,8 +74,9 @@ struct Partition {
 
   bool operator==(const Partition&) const = default;
 
-  // If the list is full, its last entry grows to cover this one too.
+  // A loss is listed once. If the list is full, its last entry grows to cover this one too.
   void AddSuspectedLoss(Offset from, std::optional<Offset> to) {
+    if (std::ranges::count(suspected_losses, SuspectedLoss{from, to}) > 0) return;
     if (suspected_losses.size() < kSuspectedLossesMax) {
       suspected_losses.push_back({from, to});
       return;

@@ -364,10 +364,7 @@ Partition Elect(Partition partition, const ElectionRules& rules) {
   if (choice.reason == Reason::kUnchanged) return partition;
   if (rules.logs != nullptr && rules.logs->awaits_confirmation) {
     const auto loss = LossWith({partition, rules}, choice.leader);
-    // A leader repeats its report if the verdict is lost.
-    if (loss && std::ranges::count(partition.suspected_losses, *loss) == 0) {
-      partition.AddSuspectedLoss(loss->from, loss->to);
-    }
+    if (loss) partition.AddSuspectedLoss(loss->from, loss->to);
   }
   if (choice.reason == Reason::kConfirmed) return partition;
   AdjustIsr(partition, choice, rules.min_insync);

@@ -66,10 +66,9 @@ Decision Decide(const metadata::Image& tip, const StoreSuspectedLosses& command,
   Draft draft(tip);
   for (const auto& [id, from] : command.losses) {
     const metadata::Partition* known = tip.partitions.Find(id);
-    const metadata::SuspectedLoss loss{.from = from};
-    if (known == nullptr || std::ranges::count(known->suspected_losses, loss) > 0) continue;
+    if (known == nullptr) continue;
     metadata::Partition changed = *known;
-    changed.AddSuspectedLoss(loss.from, loss.to);
+    changed.AddSuspectedLoss(from, std::nullopt);
     draft.Change(id, std::move(changed));
   }
   return std::move(draft).Finish(Decided());
