@@ -150,6 +150,7 @@ host::Task<Result<Bytes>> Healer::Fetch(std::weak_ptr<Healer*> healer, uint64_t 
   Error failure{Error::Kind::kUnavailable, "no other replica is known to hold it now"};
   const auto epoch = find() ? find()->shared_log().epoch() : std::nullopt;
   if (!epoch) co_return std::unexpected(failure);
+  if (find()->shared_log().IsOnlyHolderOf(from)) failure.kind = Error::Kind::kCorrupt;
   for (const NodeId holder : find()->shared_log().HoldersOf(from)) {
     Healer* self = *healer.lock();
     self->timer_.Set(self->host_.clock.Now() + kRoundMax);

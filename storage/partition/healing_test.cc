@@ -265,9 +265,11 @@ TEST_F(Healing, ABatchInsideACorruptRecordOfAFollowerIsNotBelieved) {
 }
 
 // Records that nobody else has yet, or that are of another leader's log, are not what is lost.
-TEST_F(Healing, ALeaderAsksItsFollowersEvenIfNoneIsKnownToHaveTheOffset) {
-  EXPECT_EQ(cluster.node(1).partition.shared_log().HoldersOf(Offset(kRecords + 5)),
-            (std::vector{NodeId(2), NodeId(3)}));
+TEST_F(Healing, OnlyALeaderThatAllFollowKnowsThatNobodyElseHasAnOffset) {
+  const Offset beyond(kRecords + 5);
+  EXPECT_TRUE(cluster.node(1).partition.shared_log().IsOnlyHolderOf(beyond));
+  EXPECT_FALSE(cluster.node(1).partition.shared_log().IsOnlyHolderOf(Offset(3)));
+  EXPECT_FALSE(cluster.node(2).partition.shared_log().IsOnlyHolderOf(beyond));
 }
 
 TEST_F(Healing, OnlyALogThatIsKnownToBeTheSameIsAsked) {

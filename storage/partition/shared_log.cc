@@ -10,15 +10,12 @@ namespace weir::partition {
 
 std::vector<NodeId> SharedLog::HoldersOf(Offset offset) const {
   if (!epoch()) return {};
-  const replica::Replica& rules = *replica_.rules;
-  if (!rules.leads()) return {rules.assignment().leader};
-  std::vector<NodeId> holders = rules.HoldersOf(offset, offset + 1);
-  if (!holders.empty() || !rules.IsFollowedByAll()) return holders;
-  // They are asked all the same, because only their refusal lets the healer turn to the bucket.
-  for (const auto& [node, member] : rules.assignment().replicas) {
-    if (node != replica_.self) holders.push_back(node);
-  }
-  return holders;
+  if (replica_.rules->leads()) return replica_.rules->HoldersOf(offset, offset + 1);
+  return {replica_.rules->assignment().leader};
+}
+
+bool SharedLog::IsOnlyHolderOf(Offset offset) const {
+  return epoch() && replica_.rules->IsFollowedByAll() && HoldersOf(offset).empty();
 }
 
 std::optional<Offset> SharedLog::UploadedEndOf(const log::Damage& damage) const {

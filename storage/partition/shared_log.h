@@ -20,6 +20,8 @@ class SharedLog {
   std::optional<LeaderEpoch> epoch() const { return replica_.shared_epoch(); }
   // The nodes whose logs hold `offset` as this one does, or did.
   std::vector<NodeId> HoldersOf(Offset offset) const;
+  // It leads, and every other replica has said that its log begins later or ends earlier.
+  bool IsOnlyHolderOf(Offset offset) const;
   // Up to where the bucket has the corrupt records, if the log can do without its own copy of any.
   std::optional<Offset> UploadedEndOf(const log::Damage& damage) const;
   // For such another node. NOT_LEADER_OR_FOLLOWER or FENCED_LEADER_EPOCH where this log is not, or
