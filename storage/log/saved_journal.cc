@@ -54,15 +54,21 @@ uint64_t BytesFor(const std::vector<Bytes>& batches) {
   return kBytesMin + (2 * total) + (4 * largest);
 }
 
+// There is one for each extent. It is empty if the journal has no intact copy.
+host::Task<Result<std::vector<Bytes>>> ReadBatches(const JournalCopies* copies) {
+  std::vector<Bytes> batches;
+  for (const journal::Extent& extent : copies->tail) {
+    CO_ASSIGN_OR_RETURN(Bytes batch, co_await copies->IntactCopyAt(extent.base));
+    batches.push_back(std::move(batch));
+  }
+  co_return batches;
+}
+
 }  // namespace
 
 host::Task<Result<void>> SaveJournal(host::Host host, std::string folder, JournalCopies copies) {
   // They are appended in one turn, so that they share frames.
-  std::vector<Bytes> batches;
-  for (const journal::Extent& extent : copies.tail) {
-    CO_ASSIGN_OR_RETURN(Bytes batch, co_await copies.IntactCopyAt(extent.base));
-    batches.push_back(std::move(batch));
-  }
+  CO_ASSIGN_OR_RETURN(const std::vector<Bytes> batches, co_await ReadBatches(&copies));
   CO_RETURN_IF_ERROR(co_await RemoveSavedJournal(host, folder));
   CO_ASSIGN_OR_RETURN(const JournalPointer saved,
                       co_await OpenWithSize(host, folder, BytesFor(batches)));
@@ -95,17 +101,13 @@ host::Task<Result<void>> RemoveSavedJournal(host::Host host, std::string folder)
 host::Task<Result<void>> SaveAsSegment(host::Host host, std::string folder, JournalCopies copies) {
   CO_RETURN_IF_ERROR(co_await host::Await<Result<std::vector<std::string>>>(
       [&](auto done) { host.disk.List(folder, std::move(done)); }));
-  std::string batches;
-  for (const journal::Extent& extent : copies.tail) {
-    CO_ASSIGN_OR_RETURN(const Bytes batch, co_await copies.IntactCopyAt(extent.base));
-    batches += batch.view();
-  }
-  if (batches.empty()) co_return Result<void>();
+  CO_ASSIGN_OR_RETURN(const std::vector<Bytes> batches, co_await ReadBatches(&copies));
+  if (SizeOf(batches) == 0) co_return Result<void>();
   const std::string inner = folder + "/from-journal";
   CO_RETURN_IF_ERROR(co_await MakeFolder(host.disk, inner));
   CO_RETURN_IF_ERROR(
       co_await WriteWholeFile(host.disk, Concat(inner, "/", RecordsName(copies.tail.front().base)),
-                              std::move(batches), Durability::kSynced));
+                              Join(batches).ToString(), Durability::kSynced));
   CO_RETURN_IF_ERROR(co_await SyncFolderNames(host.disk, inner));
   co_return co_await SyncFolderNames(host.disk, folder);
 }

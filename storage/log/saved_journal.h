@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// A log that cannot be opened would hold the journal's space forever, so the
-// journal forgets it. But the journal may have the only copy of its last batches. They are
-// therefore saved first, as a small journal of their own in the log's folder, from which the log is
-// recovered once it can be opened.
+// A log that cannot be opened would hold the journal's space forever, so the journal forgets it.
+// But the journal may have the only copy of its last batches. They are therefore saved first, as a
+// small journal of their own in the log's folder, which is replayed once the log can be opened.
 #pragma once
 
 #include <memory>

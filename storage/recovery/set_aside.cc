@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "common/era/era.h"
 #include "storage/broker/replicas/replica_folders.h"
 
 namespace weir::storage {
@@ -62,7 +61,7 @@ host::Task<Result<void>> Move(identity::OpenFolder folder, Names names, std::str
 
 host::Task<Result<void>> SetAside(std::vector<identity::OpenFolder> folders, NodeId self,
                                   metadata::Image image) {
-  const std::string to = kAside + ("/" + std::to_string(era::Of(image.index).value()));
+  const std::string to = broker::ReplicaFolders::SetAsideAfterRecovery(image);
   for (const identity::OpenFolder& folder : folders) {
     auto unknown = co_await UnknownIn(folder, self, image);
     if (!unknown) co_return std::unexpected(unknown.error());

@@ -66,16 +66,13 @@ host::Task<Result<void>> MoveReplica(host::Disk* disk, std::string name, std::st
   co_return Result<void>();
 }
 
-// `kept_in` is where the replica's files are, if they may be set aside.
+// The folder `kept_in` exists only if the replica's files are set aside.
 host::Task<Result<void>> ForgetStray(host::Host host, journal::Journal* journal, PartitionId id,
-                                     std::optional<std::string> kept_in) {
-  if (kept_in) {
-    const log::JournalCopies copies{
-        .journal = journal, .partition = id, .tail = journal->TailOf(id)};
-    const auto saved = co_await log::SaveAsSegment(host, *kept_in, copies);
-    LOG_IF(ERROR, !saved && saved.error().kind != Error::Kind::kNotFound)
-        << "cannot save the latest records of " << *kept_in << ": " << saved.error();
-  }
+                                     std::string kept_in) {
+  const log::JournalCopies copies{.journal = journal, .partition = id, .tail = journal->TailOf(id)};
+  const auto saved = co_await log::SaveAsSegment(host, kept_in, copies);
+  LOG_IF(ERROR, !saved && saved.error().kind != Error::Kind::kNotFound)
+      << "cannot save the latest records of " << kept_in << ": " << saved.error();
   co_return co_await host::Await<Result<void>>(
       [&](auto done) { journal->Forget(id, std::move(done)); });
 }
@@ -84,6 +81,10 @@ host::Task<Result<void>> ForgetStray(host::Host host, journal::Journal* journal,
 
 std::string ReplicaFolders::PathOf(const PartitionId& id) {
   return std::string(kFolder) + "/" + id.topic.ToString() + "-" + std::to_string(id.index.value());
+}
+
+std::string ReplicaFolders::SetAsideAfterRecovery(const metadata::Image& image) {
+  return Concat(kSetAsideFolder, "/", era::Of(image.index).value());
 }
 
 void ReplicaFolders::Remove(const PartitionId& id, Directory& directory, Callback<void()> gone) {
@@ -125,7 +126,6 @@ void ReplicaFolders::RemoveStrays(Directory& directory) {
     if (--*left == 0) RemoveStrayFolders(directory, *forgotten);
   };
   const std::set<std::string> last_copies = PossiblyLastCopies();
-  const era::Era era = era::Of(kept_.image().index);
   for (const PartitionId& id : directory.journal()->Unclaimed()) {
     if (!directory.shard().Owns(id) || kept_.HomeOf(id) == &directory) continue;
     ++*left;
@@ -135,11 +135,10 @@ void ReplicaFolders::RemoveStrays(Directory& directory) {
       // Its directory fails with its journal: then nobody waits for it.
       how ? dropped() : StrayGone(directory, PathOf(id));
     };
-    std::optional<std::string> kept_in;
-    // The recovery of the quorum has already moved the replicas that it does not know.
+    // A recovery of the quorum has already moved the replicas that it does not know.
     const std::string name = PathOf(id).substr(std::string_view(kFolder).size());
-    if (era != era::Era(0)) kept_in = Concat(kSetAsideFolder, "/", era.value(), name);
-    if (last_copies.contains(PathOf(id))) kept_in = PathOf(id);
+    const std::string kept_in =
+        last_copies.contains(PathOf(id)) ? PathOf(id) : SetAsideAfterRecovery(kept_.image()) + name;
     host::Spawn<Result<void>>(ForgetStray(directory.host(), directory.journal(), id, kept_in),
                               lifetime_.Bind(std::move(then)));
   }

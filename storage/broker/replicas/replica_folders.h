@@ -25,6 +25,8 @@ class ReplicaFolders {
       : host_(host), kept_(kept), came_free_(std::move(came_free)) {}
 
   static std::string PathOf(const PartitionId& id);
+  // The folder for the replicas that the recovered quorum of `image` does not know.
+  static std::string SetAsideAfterRecovery(const metadata::Image& image);
 
   // Of a replica that is closed: first what the journal has of it, so that no start puts it back,
   // then its folder. `gone` hears when nothing lies under its name any more, or the directory has
