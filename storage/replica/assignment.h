@@ -42,6 +42,8 @@ struct Assignment {
   bool is_throttled = false;
   // They are not in the ISR, but have every committed record (KIP-966).
   std::set<NodeId> eligible_leaders = {};
+  // The leader of this epoch was elected without being in sync or eligible.
+  bool is_unclean = false;
   bool operator==(const Assignment&) const = default;
 
   // Of the two ends of a log, the one that counts.

@@ -50,13 +50,23 @@ void Replica::Apply(const Assignment& assignment, Instant now) {
     role_ = Offline{};
   } else if (assignment.leader == state_.self) {
     if (following()) state_.effects.push_back(Disconnect{before.leader});
-    if (!leads() || !is_same_reign) role_ = Leading(state_);
+    if (!leads() || !is_same_reign) BecomeLeader();
     leading()->Apply(state_);
   } else if (following() && is_same_reign) {
     following()->Apply(state_, before);
   } else {
     BecomeFollower(before);
   }
+}
+
+// After an unclean election, another running replica may have all of this log and more.
+void Replica::BecomeLeader() {
+  const Assignment& record = state_.assignment;
+  const bool has_led = state_.positions.last_epoch >= record.leader_epoch;
+  if (record.is_unclean && !has_led && state_.is_sure()) {
+    state_.unverified_end = {.is_sure = false, .saved_high_watermark = state_.high_watermark};
+  }
+  role_ = Leading(state_);
 }
 
 void Replica::BecomeFollower(const Assignment& before) {

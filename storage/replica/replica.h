@@ -146,6 +146,7 @@ class Replica {
     bool is_cutting;
   };
 
+  void BecomeLeader();
   void BecomeFollower(const Assignment& before);
 
   // Null in any other role.

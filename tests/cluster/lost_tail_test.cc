@@ -204,6 +204,24 @@ TEST_P(LostTail, ALossBeforeTheUpgradeIsStoredWhenTheLevelIsRaised) {
   EXPECT_EQ(RecordOf("orders").suspected_losses.size(), 1U);
 }
 
+// The third replica has more than the second, and neither is eligible.
+TEST_P(LostTail, AnUncleanLeaderGivesWayToALogThatContinuesItsOwn) {
+  Configure("topics/orders", {{"min.insync.replicas", "1"}});
+  for (const NodeId node : {eligible_, third_}) {
+    ASSERT_TRUE(cluster_.Stop({NameOf(node)}));
+    Write();
+  }
+  written_.pop_back();
+  Kill(leader_);
+  for (const NodeId node : {eligible_, third_}) Start(node);
+  admin::v1::ElectLeadersRequest request;
+  request.add_names("topics/orders/partitions/0");
+  request.set_election(admin::v1::ElectLeadersRequest::ELECTION_UNCLEAN);
+  Call<admin::v1::ElectLeadersResponse>(cluster_.admin(), "Partitions/ElectLeaders", request);
+  cluster_.world().RunFor(seconds(2));
+  ExpectAllRecords();
+}
+
 TEST_P(LostTail, LoweringTheMinimumKeepsWhatARunningReplicaHas) {
   LoseLastBatch(/*does_third_lag=*/false, /*is_traceless=*/false);
   Start(leader_);
