@@ -135,12 +135,7 @@ host::Task<Result<std::unique_ptr<Log>>> OpenWith(JournalCopies copies, host::Ho
     co_return std::unexpected(recovered.error().While("opening the log in " + folder));
   }
   if (in.has_crashed) recovered->Doubt(EndDoubt::kUnverified);
-  // A version that writes identifiers has had a journal here, so a new one means that it is lost.
-  const bool has_lost_journal =
-      in.has_crashed && copies.is_first_start && recovered->has_identifiers;
-  if ((copies.is_incomplete || has_lost_journal) && options.flush) {
-    recovered->Doubt(EndDoubt::kMayLack);
-  }
+  if (copies.is_incomplete && options.flush) recovered->Doubt(EndDoubt::kMayLack);
   auto store = Store::Make(host, std::move(folder), options, events, std::move(*recovered));
   store->Share(in.recent);
   store->ShareTurns(in.recoveries);

@@ -101,7 +101,6 @@ host::Task<Result<Recovered>> Recovery::Run(std::string path) {
   }
   // A process may have died before it synced the folder's name. These files come only after that.
   found_.has_folder = !folder_.bases.empty() || folder_.has_checkpoint_file;
-  found_.has_identifiers = folder_.has_identifiers;
   const auto& checkpoint = folder_.checkpoint;
   found_.may_have_gaps |= facts() ? facts()->may_have_gaps : folder_.has_gaps_marker;
   if (found_.may_have_gaps) {

@@ -41,7 +41,6 @@ struct Recovered {
   std::set<Offset> snapshots;
   bool has_folder = false;
   bool has_topic_id = false;
-  bool has_identifiers = false;
   // How much there was above the recovery point.
   uint64_t scanned_bytes = 0;
 

@@ -116,16 +116,6 @@ TEST(RecoveryTable, EndsTheLogAtALastBatchThatTheJournalHasNotHeardOf) {
   t.ExpectHeals();
 }
 
-TEST(RecoveryTable, SuspectsALossIfTheJournalIsGoneWithItsHeadAfterACrash) {
-  for (const Stop stop : {Stop::kClean, Stop::kPowerFailure}) {
-    Replica t(EvenHistory(4), {}, Flush::kJournal);
-    t.FillAndStop(stop);
-    for (const char* file : {"journal", "journal.head"}) t.Remove(file);
-    ASSERT_TRUE(t.OpenAfter(stop));
-    EXPECT_EQ(t.log->may_lack_end(), stop != Stop::kClean);
-  }
-}
-
 TEST(RecoveryTable, KeepsTheBatchesBehindACorruptOneIfTheJournalIsLost) {
   for (const bool is_missing : {false, true}) {
     Replica t(SizedHistory("sLLs"), {}, Flush::kJournal);

@@ -267,6 +267,7 @@ TEST_P(LostTail, ALostJournalIsReportedThoughTheNodeRestartsBeforeItOpensItsLogs
   sim::SimDisk& disk = cluster_.world().process(NameOf(only)).disk();
   sim::FileTree files = disk.Copy();
   ASSERT_TRUE(files.Remove("journal"));
+  if (GetParam() % 2 == 0) ASSERT_TRUE(files.Remove("journal.head"));
   disk.PutBack(files);
   Start(only);
   ASSERT_TRUE(cluster_.Stop({NameOf(only)}));
