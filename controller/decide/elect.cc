@@ -190,7 +190,10 @@ bool MayReplaceLeader(const Candidates& all, const ReplicaLog& follower) {
       !PLANTED_BUG("unsure: leadership bounces")) {
     return false;
   }
-  return all.IsElectable(follower.node) || Continues(follower, report);
+  // Nothing speaks for the log of an unclean leader, unless it is a `cache` topic's last leader.
+  const bool is_unclean =
+      all.partition.unclean_epoch == all.partition.leader_epoch && !all.rules.is_cached;
+  return all.IsElectable(follower.node) || is_unclean || Continues(follower, report);
 }
 
 // Nothing suggests that it lacks a committed record.

@@ -100,6 +100,13 @@ class LostTail : public ClusterTest, public testing::WithParamInterface<uint64_t
     for (const auto& finding : health.findings()) reasons.push_back(finding.reason());
     return reasons;
   }
+  void ElectUncleanly() {
+    admin::v1::ElectLeadersRequest request;
+    request.add_names("topics/orders/partitions/0");
+    request.set_election(admin::v1::ElectLeadersRequest::ELECTION_UNCLEAN);
+    Call<admin::v1::ElectLeadersResponse>(cluster_.admin(), "Partitions/ElectLeaders", request);
+    cluster_.world().RunFor(seconds(2));
+  }
   void ExpectAllRecords() {
     Write();
     EXPECT_TRUE(Consume("orders") == written_);
@@ -214,12 +221,27 @@ TEST_P(LostTail, AnUncleanLeaderGivesWayToALogThatContinuesItsOwn) {
   written_.pop_back();
   Kill(leader_);
   for (const NodeId node : {eligible_, third_}) Start(node);
-  admin::v1::ElectLeadersRequest request;
-  request.add_names("topics/orders/partitions/0");
-  request.set_election(admin::v1::ElectLeadersRequest::ELECTION_UNCLEAN);
-  Call<admin::v1::ElectLeadersResponse>(cluster_.admin(), "Partitions/ElectLeaders", request);
-  cluster_.world().RunFor(seconds(2));
+  ElectUncleanly();
   ExpectAllRecords();
+}
+
+// The trim removes the stale replica's last epoch from the longer log.
+TEST_P(LostTail, AnUncleanLeaderGivesWayToALogThatHasDeletedAllOfItsOwn) {
+  Configure("topics/orders", {{"min.insync.replicas", "1"}});
+  ASSERT_TRUE(cluster_.Stop({NameOf(leader_)}));
+  for (int i = 0; i < 3; ++i) Write();
+  const NodeId last = RecordOf("orders").leader;
+  cluster_.node(NameOf(last))
+      ->Find(FirstPartitionOf("orders"))
+      ->DeleteRecords(Offset(2), seconds(5), [](const auto& done) { EXPECT_TRUE(done); });
+  cluster_.world().RunFor(seconds(2));
+  const NodeId longer = last == third_ ? eligible_ : third_;
+  ASSERT_TRUE(cluster_.Stop({NameOf(longer)}));
+  Kill(last);
+  for (const NodeId node : {leader_, longer}) Start(node);
+  ElectUncleanly();
+  EXPECT_EQ(RecordOf("orders").leader, longer);
+  EXPECT_EQ(LeadersReplica().log()->end(), Offset(4));
 }
 
 TEST_P(LostTail, LoweringTheMinimumKeepsWhatARunningReplicaHas) {
