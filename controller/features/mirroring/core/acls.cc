@@ -168,7 +168,14 @@ Answer<void> SyncAcls(MirrorDraft& draft, const MirrorRequest::Acls& source) {
   if (draft.mirror().is_paused || draft.has_ended()) return {};
   RETURN_IF_ERROR(StoreEchoes(draft, &metadata::Mirror::acl_echoes,
                               {source.echoes().begin(), source.echoes().end()}));
-  const AclsByFingerprint wanted = CopyableAcls(draft, source);
+  AclsByFingerprint wanted = CopyableAcls(draft, source);
+  // The original of an echo may have been revoked here since the node read both clusters.
+  for (const uint64_t echo : source.echoes()) {
+    const auto found = wanted.find(echo);
+    if (found != wanted.end() && !draft.image().security.acls.Contains(found->second)) {
+      wanted.erase(found);
+    }
+  }
   RETURN_IF_ERROR(FollowRoles(draft, source, wanted));
   RETURN_IF_ERROR(FollowAcls(draft, wanted));
   return RemoveUnusedRoles(draft, source);
