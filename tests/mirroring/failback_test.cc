@@ -206,6 +206,8 @@ TEST_F(Failback, CopiesACompactedTopicAgain) {
   ASSERT_TRUE(response) << response.error().message;
   EXPECT_TRUE(response->removals(0).is_copied_again());
   AwaitCopy(west_, east_);
+  // The copy's log start offset follows after its first batch, which the trim has divided.
+  ASSERT_TRUE(Eventually([&] { return !east_.Read(kOrders).contains(0); }));
   EXPECT_EQ(east_.Read(kOrders), west_.Read(kOrders));
   EXPECT_EQ(east_.Read(kOrders).size(), 12u);
 }
