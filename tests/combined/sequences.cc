@@ -8,6 +8,8 @@
 
 #include "proto/admin/restore.pb.h"
 #include "proto/admin/tiering.pb.h"
+#include "storage/partition/partition.h"
+#include "storage/storage_node.h"
 #include "tests/cluster/quorum_recovery.h"
 #include "tests/cluster/security_admin.h"
 #include "tests/combined/actions.h"
@@ -85,6 +87,13 @@ bool ElectOnly(Deployment& deployment, const PartitionId& id, NodeId survivor, W
   const auto response = site.Call<v1::ElectLeadersResponse>("Partitions/ElectLeaders", request);
   if (!deployment.Require(response, "nobody is elected")) return false;
   if (!response->results(0).unclean()) return false;
+  // Until it serves, it would give way to the others when they return.
+  const bool serves = site.Await([&] {
+    const storage::StorageNode* node = site.cluster().node(NameOf(survivor));
+    const partition::Partition* replica = node != nullptr ? node->Find(id) : nullptr;
+    return replica != nullptr && replica->leads();
+  });
+  if (!deployment.Require(serves, "the unclean leader does not serve")) return false;
   deployment.Tell("  it is elected, and the bucket ends at " + std::to_string(remote_end.value()));
   deployment.history().elections.push_back({id, remote_end, {since, site.now()}});
   return true;
