@@ -81,14 +81,15 @@ bool ElectOnly(Deployment& deployment, const PartitionId& id, NodeId survivor, W
   if (!deployment.Require(is_ready, "the dead leader stays")) return false;
   const metadata::RemoteLog* remote = site.image().remote_logs.Find(id);
   const Offset remote_end = remote != nullptr && remote->is_active ? remote->end : Offset(0);
+  const bool was_eligible = site.image().partitions.Find(id)->IsEligible(survivor);
   v1::ElectLeadersRequest request;
   request.add_names(NameOfPartition(id.index));
   request.set_election(v1::ElectLeadersRequest::ELECTION_UNCLEAN);
   const auto response = site.Call<v1::ElectLeadersResponse>("Partitions/ElectLeaders", request);
   if (!deployment.Require(response, "nobody is elected")) return false;
   if (!response->results(0).unclean()) return false;
-  // Until it serves, it would give way to the others when they return.
-  const bool serves = site.Await([&] {
+  // Until it serves, it would give way to the others when they return. An eligible one is meant to.
+  const bool serves = was_eligible || site.Await([&] {
     const storage::StorageNode* node = site.cluster().node(NameOf(survivor));
     const partition::Partition* replica = node != nullptr ? node->Find(id) : nullptr;
     return replica != nullptr && replica->leads();
