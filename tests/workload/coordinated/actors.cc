@@ -24,6 +24,8 @@ constexpr Duration kTransactionTimeout = milliseconds(1500);
 constexpr int kStallMaxMs = 2500;
 constexpr int kPauseMaxMs = 250;
 constexpr int kKeys = 40;
+// A backlog must not become one batch that is larger than a segment.
+constexpr std::ptrdiff_t kBatchRecordsMax = 50;
 
 PartitionIndex DrawPartition(Witness& agent, const Topic& topic) {
   return PartitionIndex(agent.Draw(0, topic.partitions - 1));
@@ -300,7 +302,11 @@ class Copier final : public Sharer {
     co_await Stall();
     for (const auto& [partition, originals] : unwritten) {
       const Share& share = shares_.at(partition);
-      if (!co_await scribe_.Write(originals)) co_return false;
+      for (auto from = originals.begin(); from != originals.end();) {
+        const auto to = from + std::min(kBatchRecordsMax, originals.end() - from);
+        if (!co_await scribe_.Write(Scribe::Originals(from, to))) co_return false;
+        from = to;
+      }
       if (!co_await scribe_.CommitOffset(*member_, share.tenure, *share.position)) co_return false;
     }
     co_await Stall();
