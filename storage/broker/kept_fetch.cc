@@ -96,7 +96,9 @@ Answer<FetchOutcome> KeptFetch::Inspect(const FetchPart& part) const {
   if (*parted) return NothingFrom(here, part.offset, *parted);
   const bool any = !fetch_->rack.empty();
   const auto from = any ? partition::ReadFrom::kAnyInSync : partition::ReadFrom::kLeader;
-  if (auto why = here.readable().WhyNot(from, part.offset)) return std::unexpected(std::move(*why));
+  if (auto why = here.readable().WhyNot(from, part.offset, fetch_->isolation)) {
+    return std::unexpected(std::move(*why));
+  }
   if (auto elsewhere = records_.SentElsewhere(CommandOf(part), here)) return *elsewhere;
   // This starts the downloads of all the request's partitions before any of them is read.
   const partition::Readable readable = here.readable();

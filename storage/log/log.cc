@@ -81,6 +81,7 @@ class FileLog final : public Log {
   bool may_have_gaps() const override { return store_->may_have_gaps(); }
   std::vector<ClosedSegment> ClosedSegments() const override { return store_->ClosedSegments(); }
   const Transactions& transactions() const override { return store_->transactions(); }
+  bool awaits_producer_state() const override { return store_->awaits_producer_state(); }
   void FindAborted(Offset from, Offset to,
                    Callback<void(Result<std::vector<AbortedTransaction>>)> done) override {
     store_->FindAborted(from, to, std::move(done));

@@ -269,6 +269,8 @@ class Log {
   // What it remembers of those who write to it.
   virtual const Producers& producers() const = 0;
   virtual const Transactions& transactions() const = 0;
+  // Both were built without some corrupt batches, which a repair can still bring back or just has.
+  virtual bool awaits_producer_state() const = 0;
   // As in Producers.
   virtual void ForgetRoutes(const std::function<bool(LogIndex)>& is_deleted) = 0;
   // The aborted transactions with anything in [from, to), which is below the last stable offset,

@@ -66,7 +66,6 @@ class Transactions {
   bool has_any() const { return facts_.changed_end > Offset(0); }
   // The producer state lacks the same batches.
   bool has_missed() const { return facts_.unsure_from != Offset::Max(); }
-  bool is_unsure() const { return has_any() && has_missed(); }
   const Facts& facts() const { return facts_; }
   bool operator==(const Transactions& other) const { return facts_ == other.facts_; }
 

@@ -21,7 +21,8 @@ Fetches::WaitId Fetches::Fetch(Offset offset, size_t max_bytes, Duration max_wai
     AnswerLater<Answer<FetchOutcome>>(replica_.host.strand, std::move(done), std::move(a));
     return id;
   };
-  if (auto refusal = readable_.WhyNot(from, offset)) return answer(std::unexpected(*refusal));
+  if (auto refusal = readable_.WhyNot(from, offset, isolation))
+    return answer(std::unexpected(*refusal));
   const bool is_readable = readable_.Prepare(offset, isolation);
   if (!is_readable && max_wait <= Duration::zero()) return answer(EmptyOutcome(offset, isolation));
   const Instant deadline = replica_.Now() + max_wait;
@@ -136,7 +137,7 @@ void Fetches::HasRead(WaitId id, Result<Bytes> read) {
   const Offset from = waits_.at(id).offset;
   // Deleted while it was read.
   if (!read && from < replica_.log->start()) {
-    auto gone = readable_.WhyNot(ReadFrom::kAnyInSync, from);
+    auto gone = readable_.WhyNot(ReadFrom::kAnyInSync, from, waits_.at(id).isolation);
     return gone ? Finish(id, std::unexpected(std::move(*gone))) : ReadRemote(id);
   }
   if (!read) {
@@ -199,7 +200,8 @@ void Fetches::Finish(WaitId id, Answer<log::Batches> read,
   outcome.passage.stored = outcome.passage.done = replica_.Now();
   if (wait.mapped().isolation == Isolation::kCommitted) {
     // With records that were deleted while they were read, it is forgotten which were aborted.
-    if (auto gone = readable_.WhyNot(ReadFrom::kAnyInSync, wait.mapped().offset)) {
+    if (auto gone =
+            readable_.WhyNot(ReadFrom::kAnyInSync, wait.mapped().offset, Isolation::kCommitted)) {
       return wait.mapped().done(std::unexpected(std::move(*gone)));
     }
     outcome.aborted = std::move(aborted);

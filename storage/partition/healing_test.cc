@@ -166,6 +166,62 @@ TEST_F(Healing, TheLastReplicaRefusesWhatIsDamagedAndServesTheRest) {
   EXPECT_TRUE(cluster.Fetched(1, 0, {}, ReadFrom::kAnyInSync));
 }
 
+// A log with a transaction reopens with a corrupt batch, which may have been a marker.
+class CorruptTransactions : public Healing {
+ protected:
+  CorruptTransactions() {
+    records::BatchBuilder builder;
+    builder.SetAttributes(records::kTransactionalBit);
+    builder.SetProducer(ProducerId(7), ProducerEpoch(0), 0);
+    builder.Add({0}, "key", "value");
+    cluster.SetHealing(false);
+    cluster.node(1).host.strand.Post([&] {
+      EXPECT_TRUE(cluster.node(1).partition.AppendNow(builder.Build(), log::Origin::kCoordinator));
+    });
+    cluster.world().RunFor(seconds(1));
+    Flip(1, 300);
+    auto& disk = cluster.process(1).disk();
+    for (const std::string& path : disk.Files()) {
+      if (path.ends_with(".snapshot")) disk.CorruptByte(path, 10);
+    }
+  }
+  void RestartAsLeader() {
+    cluster.Kill(1);
+    cluster.Start(1);
+    ASSERT_TRUE(cluster.Settle());
+    cluster.Lead(1);
+    cluster.world().RunFor(seconds(1));
+  }
+  Answer<FetchOutcome> FetchedCommitted() {
+    std::optional<Answer<FetchOutcome>> answer;
+    cluster.node(1).partition.Fetch(
+        Offset(0), 1, {}, [&](Answer<FetchOutcome> told) { answer = std::move(told); }, nullptr,
+        ReadFrom::kLeader, Isolation::kCommitted);
+    cluster.world().RunUntil([&] { return answer.has_value(); });
+    return answer.value();
+  }
+};
+
+TEST_F(CorruptTransactions, NoLowerLastStableOffsetIsToldWhileAnotherReplicaHasTheBatch) {
+  RestartAsLeader();
+  EXPECT_TRUE(cluster.Fetched(1, 0));
+  EXPECT_FALSE(FetchedCommitted());
+  EXPECT_FALSE(cluster.node(1).partition.offsets().All());
+  cluster.node(1).healer.Heal(cluster.node(1).partition.id());
+  ASSERT_TRUE(IsMended(1));
+  RestartAsLeader();
+  EXPECT_EQ(FetchedCommitted().value().stable_end, Offset(kRecords));
+}
+
+TEST_F(CorruptTransactions, EarlierRecordsAreServedOnceNoReplicaHasTheBatch) {
+  for (const int id : {2, 3}) Flip(id, 300);
+  RestartAsLeader();
+  cluster.node(1).healer.Heal(cluster.node(1).partition.id());
+  cluster.world().RunFor(seconds(1));
+  EXPECT_EQ(FetchedCommitted().value().stable_end, DamagesOf(1).front().from);
+  EXPECT_TRUE(cluster.node(1).partition.offsets().All());
+}
+
 // Node 1 restarts as the only member of the ISR, and its last batch is corrupt.
 class CorruptEnd : public Healing {
  protected:
@@ -264,7 +320,6 @@ TEST_F(Healing, ABatchInsideACorruptRecordOfAFollowerIsNotBelieved) {
   EXPECT_EQ(cluster.LogOf(3), cluster.LogOf(1));
 }
 
-// Records that nobody else has yet, or that are of another leader's log, are not what is lost.
 TEST_F(Healing, OnlyALeaderThatAllFollowKnowsThatNobodyElseHasAnOffset) {
   const Offset beyond(kRecords + 5);
   EXPECT_TRUE(cluster.node(1).partition.shared_log().IsOnlyHolderOf(beyond));
@@ -272,6 +327,7 @@ TEST_F(Healing, OnlyALeaderThatAllFollowKnowsThatNobodyElseHasAnOffset) {
   EXPECT_FALSE(cluster.node(2).partition.shared_log().IsOnlyHolderOf(beyond));
 }
 
+// Records that nobody else has yet, or that are of another leader's log, are not what is lost.
 TEST_F(Healing, OnlyALogThatIsKnownToBeTheSameIsAsked) {
   auto refusal_of = [&](int id, LeaderEpoch epoch, int64_t from, int64_t to) {
     std::optional<Answer<Bytes>> answer;

@@ -53,6 +53,11 @@ Answer<OffsetsOutcome> LeaderOffsets::All() const {
                   Text("the leader of ", replica_.id, " does not yet know how far it can be read: ",
                        "not all in sync have told it what they have"));
   }
+  if (Readable(replica_).AwaitsStableEnd()) {
+    return Refuse(ErrorCode::kOffsetNotAvailable,
+                  Text("the leader of ", replica_.id, " must repair its log from another replica ",
+                       "before it knows the last stable offset"));
+  }
   const log::Log& log = *replica_.log;
   // A mirror also writes batches without records, outside any transaction.
   const bool is_dense =

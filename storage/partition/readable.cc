@@ -49,8 +49,13 @@ std::optional<Refusal> Readable::WhyNot(ReadFrom from) const {
                       replica_.id, "; ask the leader")};
 }
 
-std::optional<Refusal> Readable::WhyNot(ReadFrom from, Offset offset) const {
+std::optional<Refusal> Readable::WhyNot(ReadFrom from, Offset offset, Isolation isolation) const {
   if (auto refusal = WhyNot(from)) return refusal;
+  if (isolation == Isolation::kCommitted && AwaitsStableEnd()) {
+    return Refusal{ErrorCode::kKafkaStorageError,
+                   Text("node ", replica_.self, " must repair ", replica_.id,
+                        " before it knows which transactions are committed; try again")};
+  }
   const log::Log& log = *replica_.log;
   if (!replica_.leading && offset > log.end()) {
     return Refusal{

@@ -18,13 +18,18 @@ class Readable {
   bool MayShow() const;
   // What may be shown ends there.
   Offset end(Isolation isolation) const;
+  // Whether a repair will move the last stable offset. A reader must not take it for the end until
+  // then, because compaction may have removed records in favour of those beyond it.
+  bool AwaitsStableEnd() const {
+    return replica_.log->transactions().has_any() && replica_.log->awaits_producer_state();
+  }
   // The records at `offset` are only in the bucket, and this node can read them there.
   bool IsRemote(Offset offset) const;
   // Whether a read from `offset` has something to answer without waiting for records or for the
   // bucket. Starts the download of records that are only there.
   bool Prepare(Offset offset, Isolation isolation) const;
   // Why a read from `offset` is not answered here.
-  std::optional<Refusal> WhyNot(ReadFrom from, Offset offset) const;
+  std::optional<Refusal> WhyNot(ReadFrom from, Offset offset, Isolation isolation) const;
   // The same, wherever it begins.
   std::optional<Refusal> WhyNot(ReadFrom from) const;
 

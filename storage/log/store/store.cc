@@ -104,9 +104,8 @@ Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin or
 Answer<std::optional<Producers::Batch>> Store::Judge(const BatchHeader& header,
                                                      Origin origin) const {
   // This may be the retry of a batch that the producer state lacks, and that a repair brings back.
-  const bool awaits_repair = log_.options.has_other_replicas && !repair_.was_refused();
   if (origin != Origin::kCoordinator && header.producer_id >= ProducerId(0) &&
-      transactions().has_missed() && (log_.damages.empty() || awaits_repair)) {
+      awaits_producer_state()) {
     return Refuse(ErrorCode::kNotLeaderOrFollower,
                   "the log has yet to rebuild its producer state after a corruption; try again");
   }

@@ -36,6 +36,10 @@ class Store {
   const LeaderEpochs& epochs() const { return log_.folds.epochs; }
   const Transactions& transactions() const { return log_.folds.transactions; }
   const Producers& producers() const { return log_.folds.producers; }
+  bool awaits_producer_state() const {
+    const bool awaits_repair = log_.options.has_other_replicas && !repair_.was_refused();
+    return transactions().has_missed() && (log_.damages.empty() || awaits_repair);
+  }
   const std::vector<Damage>& damages() const { return log_.damages.all(); }
   const std::string& folder() const { return log_.folder; }
   uint64_t bytes() const { return log_.segments.bytes(); }
