@@ -48,6 +48,8 @@ struct JournalOptions {
   // This file is created when records are lost, and has_lost_records holds for as long as it
   // exists.
   const char* loss_marker = nullptr;
+  // This folder is created only after the journal, so it reveals one that is gone with its head.
+  const char* later_folder = nullptr;
 };
 
 struct Usage {

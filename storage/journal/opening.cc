@@ -89,7 +89,13 @@ host::Task<Result<Opened>> Opening::Run() {
     if (!found) co_return std::unexpected(found.error().While("reading " + path_));
   }
   const bool is_first_start = head_ ? head_->format == FileHead::kLegacyFormat : !has_copy;
-  const bool has_lost = frames_.empty() ? exists || has_copy : opened_.has_lost_records;
+  bool has_lost = frames_.empty() ? exists || has_copy : opened_.has_lost_records;
+  if (frames_.empty() && !has_lost && options_.later_folder != nullptr) {
+    CO_ASSIGN_OR_RETURN(const auto names,
+                        co_await host::Await<Result<std::vector<std::string>>>(
+                            [&](auto done) { host_.disk.List("", std::move(done)); }));
+    has_lost = std::ranges::count(names, options_.later_folder) > 0;
+  }
   const bool is_marked = co_await MarkLoss(has_lost);
   if (frames_.empty()) {
     if (has_lost) {

@@ -12,16 +12,16 @@
 namespace weir::storage {
 namespace {
 
+using broker::kPartitionsFolder;
 using host::Await;
 using Names = std::vector<std::string>;
 
-constexpr char kReplicas[] = "partitions";
 constexpr char kAside[] = "set-aside";
 
 host::Task<Result<Names>> UnknownIn(identity::OpenFolder folder, NodeId self,
                                     metadata::Image image) {
   auto names = co_await Await<Result<Names>>(
-      [&](auto done) { folder.disk->List(kReplicas, std::move(done)); });
+      [&](auto done) { folder.disk->List(kPartitionsFolder, std::move(done)); });
   if (!names) co_return names.error().kind == Error::Kind::kNotFound ? Names() : names;
   std::set<std::string> kept;
   for (const auto& [id, partition] : image.partitions) {
@@ -29,8 +29,9 @@ host::Task<Result<Names>> UnknownIn(identity::OpenFolder folder, NodeId self,
     if (mine && mine->directory == folder.identity.directory)
       kept.insert(broker::ReplicaFolders::PathOf(id));
   }
-  std::erase_if(*names,
-                [&](const std::string& name) { return kept.contains(kReplicas + ("/" + name)); });
+  std::erase_if(*names, [&](const std::string& name) {
+    return kept.contains(kPartitionsFolder + ("/" + name));
+  });
   co_return names;
 }
 
@@ -41,14 +42,14 @@ host::Task<Result<void>> Move(identity::OpenFolder folder, Names names, std::str
   if (!made) co_return made;
   for (const std::string& name : names) {
     auto moved = co_await Await<Result<void>>([&](auto done) {
-      disk.Rename(kReplicas + ("/" + name), to + "/" + name, std::move(done));
+      disk.Rename(kPartitionsFolder + ("/" + name), to + "/" + name, std::move(done));
     });
     if (!moved) co_return moved;
     LOG(ERROR) << "SET ASIDE: the recovered quorum does not know the replica " << name
                << " here; its records are not served, and its files are kept in " << folder.path
                << '/' << to;
   }
-  const Names changed = {"", kAside, to, kReplicas};
+  const Names changed = {"", kAside, to, kPartitionsFolder};
   for (const std::string& path : changed) {
     auto synced =
         co_await Await<Result<void>>([&](auto done) { disk.SyncFolder(path, std::move(done)); });

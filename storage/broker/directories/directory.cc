@@ -4,12 +4,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
-#include <string>
 #include <utility>
-#include <vector>
-
-#include "common/host/task.h"
-#include "storage/log/files.h"
 
 namespace weir::broker {
 namespace {
@@ -23,23 +18,6 @@ constexpr uint64_t kRoomShare = 8;
 constexpr uint64_t kFollowersShare = 2;
 // A shard verifies one log while it reads another.
 constexpr size_t kRecoveriesMin = 2;
-
-// By itself, a journal that is gone with all its files would take the directory for a new one.
-host::Task<Result<std::unique_ptr<journal::Journal>>> OpenJournalIn(
-    host::Host host, journal::JournalOptions options) {
-  CO_ASSIGN_OR_RETURN(const auto names,
-                      co_await host::Await<Result<std::vector<std::string>>>(
-                          [&](auto done) { host.disk.List("", std::move(done)); }));
-  const auto has = [&](const std::string& name) { return std::ranges::count(names, name) > 0; };
-  if (has("partitions") && !has(kJournalFile)) {
-    LOG(WARNING) << "the data directory has partitions, but no journal";
-    CO_RETURN_IF_ERROR(
-        co_await log::OpenFile(host.disk, options.loss_marker, host::OpenMode::kCreate));
-    CO_RETURN_IF_ERROR(co_await log::SyncFolderNames(host.disk, ""));
-  }
-  co_return co_await host::Await<Result<std::unique_ptr<journal::Journal>>>(
-      [&](auto done) { journal::OpenJournal(host, kJournalFile, options, std::move(done)); });
-}
 
 std::string Megabytes(uint64_t bytes) {
   constexpr uint64_t kMegabyte = 1 << 20;
@@ -86,11 +64,12 @@ void Directory::OpenJournal(journal::JournalOptions options, Callback<void(Resul
   CHECK(is_owner());
   CHECK(!journal_);
   options.loss_marker = journal::kLossMarkerFile;
+  options.later_folder = kPartitionsFolder;
   options.may_grow = [this](uint64_t bytes) { return Take(bytes); };
   host::Host host{host_.clock,  host_.strand, disk_,        host_.network,
                   host_.random, host_.work,   host_.sockets};
-  host::Spawn<Result<std::unique_ptr<journal::Journal>>>(
-      OpenJournalIn(host, std::move(options)),
+  journal::OpenJournal(
+      host, kJournalFile, options,
       lifetime_.Bind(
           [this, done = std::move(done)](Result<std::unique_ptr<journal::Journal>> opened) mutable {
             if (!opened) return done(std::unexpected(opened.error()));

@@ -53,6 +53,8 @@ struct RoomLeft {
 
 // What was appended to the directory's partitions, and may not be synced in their own files.
 inline constexpr char kJournalFile[] = "journal";
+// It has a folder for each replica.
+inline constexpr char kPartitionsFolder[] = "partitions";
 
 // One shard's part in a data directory.
 struct DirectoryShare {

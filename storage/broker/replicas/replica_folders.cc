@@ -19,7 +19,6 @@
 namespace weir::broker {
 namespace {
 
-constexpr char kFolder[] = "partitions";
 // Of folders that are being removed.
 constexpr char kRemovedSuffix[] = ".removed";
 constexpr char kSetAsideFolder[] = "set-aside";
@@ -54,10 +53,11 @@ host::Task<Result<void>> MoveReplica(host::Disk* disk, std::string name, std::st
   auto made =
       co_await host::Await<Result<void>>([&](auto done) { disk->MakeFolder(to, std::move(done)); });
   if (!made) co_return made;
-  auto moved = co_await host::Await<Result<void>>(
-      [&](auto done) { disk->Rename(kFolder + ("/" + name), to + "/" + name, std::move(done)); });
+  auto moved = co_await host::Await<Result<void>>([&](auto done) {
+    disk->Rename(kPartitionsFolder + ("/" + name), to + "/" + name, std::move(done));
+  });
   if (!moved) co_return moved;
-  const std::vector<std::string> changed = {"", kSetAsideFolder, to, kFolder};
+  const std::vector<std::string> changed = {"", kSetAsideFolder, to, kPartitionsFolder};
   for (const std::string& folder : changed) {
     auto synced = co_await host::Await<Result<void>>(
         [&](auto done) { disk->SyncFolder(folder, std::move(done)); });
@@ -80,7 +80,8 @@ host::Task<Result<void>> ForgetStray(host::Host host, journal::Journal* journal,
 }  // namespace
 
 std::string ReplicaFolders::PathOf(const PartitionId& id) {
-  return std::string(kFolder) + "/" + id.topic.ToString() + "-" + std::to_string(id.index.value());
+  return std::string(kPartitionsFolder) + "/" + id.topic.ToString() + "-" +
+         std::to_string(id.index.value());
 }
 
 std::string ReplicaFolders::SetAsideAfterRecovery(const metadata::Image& image) {
@@ -113,7 +114,7 @@ void ReplicaFolders::RemoveFolder(Directory& directory, const std::string& folde
       lifetime_.Bind([this, &directory, synced = std::move(synced)](Result<void> renamed) mutable {
         // Without a folder there has never been a record.
         if (!renamed) return synced(std::move(renamed));
-        directory.host().disk.SyncFolder(kFolder, lifetime_.Bind(std::move(synced)));
+        directory.host().disk.SyncFolder(kPartitionsFolder, lifetime_.Bind(std::move(synced)));
       }));
 }
 
@@ -136,7 +137,7 @@ void ReplicaFolders::RemoveStrays(Directory& directory) {
       how ? dropped() : StrayGone(directory, PathOf(id));
     };
     // A recovery of the quorum has already moved the replicas that it does not know.
-    const std::string name = PathOf(id).substr(std::string_view(kFolder).size());
+    const std::string name = PathOf(id).substr(std::string_view(kPartitionsFolder).size());
     const std::string kept_in =
         last_copies.contains(PathOf(id)) ? PathOf(id) : SetAsideAfterRecovery(kept_.image()) + name;
     host::Spawn<Result<void>>(ForgetStray(directory.host(), directory.journal(), id, kept_in),
@@ -154,7 +155,7 @@ void ReplicaFolders::RemoveStrayFolders(Directory& directory,
     std::set<std::string> settled = forgotten;
     // Without a folder there has never been a record.
     for (const std::string& name : names.value_or(std::vector<std::string>())) {
-      std::string path = std::string(kFolder) + "/" + name;
+      std::string path = std::string(kPartitionsFolder) + "/" + name;
       if (expected.contains(path) || !IsResponsibleFor(directory, name)) continue;
       if (last_copies.contains(path)) {
         settled.erase(path);
@@ -173,7 +174,7 @@ void ReplicaFolders::RemoveStrayFolders(Directory& directory,
     }
     for (const std::string& path : settled) StrayGone(directory, path);
   };
-  directory.host().disk.List(kFolder, lifetime_.Bind(std::move(listed)));
+  directory.host().disk.List(kPartitionsFolder, lifetime_.Bind(std::move(listed)));
 }
 
 std::set<std::string> ReplicaFolders::ExpectedIn(const Directory& directory) const {
@@ -206,7 +207,7 @@ std::set<std::string> ReplicaFolders::PossiblyLastCopies() const {
 }
 
 void ReplicaFolders::SetAside(Directory& directory, const std::string& name) {
-  const std::string path = kFolder + ("/" + name);
+  const std::string path = kPartitionsFolder + ("/" + name);
   const std::string to = kSetAsideFolder + ("/at-" + std::to_string(kept_.image().index.value()));
   LOG(ERROR) << "SET ASIDE: the replica " << name << " is assigned to a data directory that this "
              << "node was started without, and has no leader; the older files of it in "
