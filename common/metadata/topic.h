@@ -96,6 +96,7 @@ struct Partition {
       return !IsInSync(replica.node) && !IsJoining(replica.node);
     });
   }
+  bool has_unclean_leader() const { return unclean_epoch == leader_epoch; }
   bool is_moving() const { return !adding.empty() || !removing.empty(); }
   bool IsJoining(NodeId node) const { return std::ranges::binary_search(adding, node); }
   bool IsLeaving(NodeId node) const { return std::ranges::binary_search(removing, node); }

@@ -165,10 +165,10 @@ LeaderChoice ChooseAfterQuorumRecovery(const Candidates& all) {
 bool Continues(const ReplicaLog& follower, const LogReport& report) {
   if (PLANTED_BUG("unsure: a divergent log takes over")) return true;
   const ReplicaLog& leader = report.leader;
+  // A replica deletes only committed records, and they have superseded all of the leader's.
+  if (follower.start >= leader.end) return true;
   // Without an epoch, nothing shows whether the follower diverged in what the leader has deleted.
-  if (leader.last_epoch == kNoLeaderEpoch) {
-    return leader.end == Offset(0) || leader.end < report.saved_high_watermark;
-  }
+  if (leader.last_epoch == kNoLeaderEpoch) return leader.end < report.saved_high_watermark;
   return follower.last_epoch == leader.last_epoch ||
          (follower.previous_epoch == leader.last_epoch &&
           follower.previous_epoch_end >= leader.end);
@@ -190,9 +190,8 @@ bool MayReplaceLeader(const Candidates& all, const ReplicaLog& follower) {
       !PLANTED_BUG("unsure: leadership bounces")) {
     return false;
   }
-  // Nothing speaks for the log of an unclean leader, unless it is a `cache` topic's last leader.
-  const bool is_unclean =
-      all.partition.unclean_epoch == all.partition.leader_epoch && !all.rules.is_cached;
+  // Nothing speaks for the log of an unclean leader. With `cache`, it may be the last leader's.
+  const bool is_unclean = all.partition.has_unclean_leader() && !all.rules.is_cached;
   return all.IsElectable(follower.node) || is_unclean || Continues(follower, report);
 }
 

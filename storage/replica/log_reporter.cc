@@ -25,11 +25,19 @@ constexpr Duration kCorruptionReportedEvery = std::chrono::seconds(1);
 // which a partition is reported as stalled, which would not say why.
 constexpr Duration kLongWait = std::chrono::seconds(4);
 
+// A log that has restarted at the end of the remote log has no epoch of its own.
+LeaderEpoch LastEpochOf(const ReplicaState& state) {
+  const auto& remote = state.assignment.remote;
+  const bool is_restarted =
+      state.positions.last_epoch == kNoLeaderEpoch && remote && remote->end == state.positions.end;
+  return is_restarted ? remote->last_epoch : state.positions.last_epoch;
+}
+
 metadata::ReplicaLog OwnLog(const ReplicaState& state) {
   return {.node = state.self,
           .start = state.positions.start,
           .end = state.positions.end,
-          .last_epoch = state.positions.last_epoch,
+          .last_epoch = LastEpochOf(state),
           .is_unsure = !state.is_sure()};
 }
 
@@ -67,7 +75,7 @@ metadata::LogReport CorruptionReport(const ReplicaState& state, const LogFaults&
 
 bool LogReporter::Hear(const ReplicaState& state, const FollowRequest& follower) {
   if (!state.unverified_end) return false;
-  const metadata::ReplicaLog log = LogOf(follower, state.positions.last_epoch);
+  const metadata::ReplicaLog log = LogOf(follower, LastEpochOf(state));
   const bool has_more = log.HasMoreThan(OwnLog(state));
   metadata::ReplicaLog& heard = heard_[log.node];
   if (heard != log) {

@@ -227,7 +227,8 @@ TEST_P(LostTail, AnUncleanLeaderGivesWayToALogThatContinuesItsOwn) {
 
 // The trim removes the stale replica's last epoch from the longer log.
 TEST_P(LostTail, AnUncleanLeaderGivesWayToALogThatHasDeletedAllOfItsOwn) {
-  Configure("topics/orders", {{"min.insync.replicas", "1"}});
+  Configure("topics/orders", {{"min.insync.replicas", "1"},
+                              {"weir.durability", GetParam() % 2 == 0 ? "cache" : "flush"}});
   ASSERT_TRUE(cluster_.Stop({NameOf(leader_)}));
   for (int i = 0; i < 3; ++i) Write();
   const NodeId last = RecordOf("orders").leader;

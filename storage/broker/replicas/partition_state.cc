@@ -89,7 +89,7 @@ partition::PartitionState StateOf(const metadata::Image& image, const metadata::
   assignment.partition_epoch = record.partition_epoch;
   assignment.isr = {record.isr.begin(), record.isr.end()};
   assignment.eligible_leaders = {record.eligible_leaders.begin(), record.eligible_leaders.end()};
-  assignment.is_unclean = record.unclean_epoch == record.leader_epoch;
+  assignment.is_unclean = record.has_unclean_leader();
   for (const metadata::Replica& replica : record.replicas) {
     const metadata::Node* node = image.nodes.Find(replica.node);
     replica::Member& member = assignment.replicas[replica.node];
