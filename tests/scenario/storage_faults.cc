@@ -39,10 +39,17 @@ Offset OffsetAfter(std::string_view segment, size_t position, Offset end) {
   return end;
 }
 
+// The earlier version of a file can have unsynced writes that the power failure has zeroed.
+bool OnlyUndoesTear(const sim::Corruption& corruption) {
+  return corruption.kind == sim::CorruptionKind::kLostWrite &&
+         std::ranges::equal(corruption.before, corruption.after,
+                            [](char before, char after) { return before == after || before == 0; });
+}
+
 // A short or missing segment has none. The comparison of replicas finds what it lacks.
 bool HasWrongBytes(const sim::Corruption& corruption) {
   return sim::IsSegment(corruption.path) && !corruption.after.empty() &&
-         corruption.before.size() == corruption.after.size();
+         corruption.before.size() == corruption.after.size() && !OnlyUndoesTear(corruption);
 }
 
 std::string SegmentsIn(sim::Process& process, const std::string& directory) {
@@ -188,7 +195,8 @@ std::string StorageFaults::WhyUnhealed(const PartitionId& id, const CorruptRepli
   if (own == nullptr || own->durable() < committed) return "it lacks committed records";
   for (const CorruptSegment& segment : corrupt.segments) {
     if (IsStillIn(*own, corrupt.node, segment)) {
-      return Concat("nobody has noticed the ", segment.corruption);
+      return Concat("nobody has noticed the ", segment.corruption, " (the log has the offsets ",
+                    own->start(), " to ", own->end(), ")");
     }
   }
   return "";
