@@ -241,6 +241,8 @@ TEST_P(LostTail, AnUncleanLeaderGivesWayToALogThatHasDeletedAllOfItsOwn) {
   Kill(last);
   for (const NodeId node : {leader_, longer}) Start(node);
   ElectUncleanly();
+  // With `cache`, the election waits for the replica that is down.
+  cluster_.world().RunFor(seconds(10));
   EXPECT_EQ(RecordOf("orders").leader, longer);
   EXPECT_EQ(LeadersReplica().log()->end(), Offset(4));
 }
