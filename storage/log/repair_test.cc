@@ -285,6 +285,8 @@ TEST(Repair, TakesWhatItCanGetAndKeepsReportingTheRest) {
     EXPECT_FALSE(t.RepairFrom(peer));
     const std::string expected = t.intact().replace(lost, 1, "x");
     EXPECT_EQ(t.Reports(), expected);
+    const std::string segment = peer.PlaceOf(7).path;
+    EXPECT_EQ(*t.world.Find(segment), *peer.world.Find(segment)) << "the corrupt bytes stay";
     t.Crash();
     t.Open();
     EXPECT_EQ(t.Reports(), expected);

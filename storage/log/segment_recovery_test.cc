@@ -659,6 +659,45 @@ TEST(MisdirectedBatch, GivesWayToTheJournalsCopy) {
   EXPECT_EQ(t.Reads(), t.intact());
 }
 
+TEST(MisdirectedBatch, IsNoticedAfterAKillIfItHasBypassedTheJournal) {
+  const auto large = [](int64_t offset, char letter) {
+    return BatchAt(offset, 1, std::string(kLargeBytes, letter));
+  };
+  Replica t({large(0, 'v'), large(1, 'v'), BatchAt(2, 1, "last")}, {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  const Place place = t.PlaceOf(1);
+  const std::string other = large(1, 'w');
+  t.Edit(place.path,
+         [&](std::string& bytes) { bytes.replace(place.position, other.size(), other); });
+  ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+  EXPECT_EQ(t.Reads(), ".x.");
+}
+
+TEST(CorruptMarker, KeepsItsOutcomeIfItHasBypassedTheJournal) {
+  const Bytes marker = records::BatchOf({{ProducerId(1), ProducerEpoch(0)}, true}, {1});
+  const std::string large(kLargeBytes, 'v');
+  for (uint64_t seed = 1; seed <= 8; ++seed) {
+    const Stop stop = seed == 1 ? Stop::kKill : Stop::kPowerFailure;
+    Replica t(
+        {BatchAt(0, 1, large), BatchAt(1, 1, large), Stamped(marker, 2, 1), BatchAt(3, 1, "last")},
+        {}, Flush::kJournal, seed);
+    t.Fill(1);
+    const Bytes both = Bytes::FromString(t.history[1] + t.history[2]);
+    ASSERT_TRUE(t.log->AppendAsFollower(both, LeaderEpoch(1)));
+    t.world.RunAll();
+    t.FillAndStop(stop);
+    t.Flip(2);
+    ASSERT_TRUE(t.OpenAfter(stop));
+    ASSERT_EQ(t.Reads(), "..x.");
+    const Bytes substitute = t.Wait<Result<Bytes>>([&](auto done) {
+                                t.log->Substitutes(Offset(2), Offset(3), std::move(done));
+                              }).value();
+    const auto restored = records::MarkerIn(HeaderOf(substitute.view()),
+                                            substitute.view().substr(records::kHeaderBytes));
+    EXPECT_TRUE(restored && restored->commits) << seed;
+  }
+}
+
 TEST(CorruptEpochFile, IsNotBelievedThoughItIsWellFormed) {
   Replica t(EvenHistory(12), SmallSegments());
   t.Fill();

@@ -87,6 +87,15 @@ TEST(UnidentifiedSegment, NoticesAFlipInAFieldThatTheChecksumOmits) {
   }
 }
 
+// In a compacted log any gap is possible, so only the next header tells.
+TEST(UnidentifiedSegment, NoticesAnOffsetThatHasPassedTheNextBatch) {
+  OldReplica t(Stop::kClean, Writer::kEarlierVersion, /*step=*/8);
+  t.Flip(1, kOffsetByte, 4);
+  t.Open();
+  EXPECT_EQ(t.Reads(), ".x..............");
+  t.ExpectHeals();
+}
+
 TEST(UnidentifiedSegment, IsRepairedIfTwoReplicasHaveDifferentCorruptBatchesInOneRange) {
   OldReplica first;
   OldReplica second;

@@ -37,6 +37,7 @@ std::unique_ptr<Journaled> Syncer::Attach(InDirectory journal) {
 
 void Syncer::Append(Offset base, const records::BatchHeader& header, const Pieces& pieces) {
   if (journaled_) journaled_->Append(base, header.end_offset(), header.leader_epoch, pieces);
+  if (header.is_control() && HasBypassingBatch()) marker_end_ = header.end_offset();
 }
 
 void Syncer::Wrote(uint64_t bytes) {
@@ -73,7 +74,10 @@ host::Task<void> Syncer::Loop() {
   Turns::Busy busy(log_.turns, Work::kSync);
   while (log_.turns.CanSync() && WantsSync()) {
     const bool is_asked = journaled_ && journaled_->is_asked();
-    auto synced = co_await (is_asked ? SyncWritten() : SyncRecords());
+    // Only its identifier has a second copy of a bypassing marker's outcome.
+    const bool has_marker = marker_end_.has_value();
+    if (marker_end_ <= log_.ends.written) marker_end_.reset();
+    auto synced = co_await (is_asked || has_marker ? SyncWritten() : SyncRecords());
     if (synced) continue;
     log_.Fail(synced.error());
     break;
@@ -145,6 +149,7 @@ host::Task<Result<void>> Syncer::Committed() {
 }
 
 void Syncer::EndsAt(Offset end) {
+  marker_end_.reset();
   if (journaled_) journaled_->EndsAt(end);
 }
 
