@@ -61,7 +61,15 @@ class MemoryWorld : public host::Strand,
   std::string* Find(const std::string& path);
 
   void Post(Task task) override { tasks_.push_back(std::move(task)); }
-  TimerId RunAt(Instant, Task) override { return 0; }
+  TimerId RunAt(Instant, Task task) override {
+    timers_.push_back(std::move(task));
+    return 0;
+  }
+  // Timers fire only here, whatever their times.
+  void RunTimers() {
+    for (Task& task : std::exchange(timers_, {})) Post(std::move(task));
+    RunAll();
+  }
   void Cancel(TimerId) override {}
   Instant Now() const override { return now; }
   WallTime WallNow() const override { return wall_now; }
@@ -123,6 +131,7 @@ class MemoryWorld : public host::Strand,
   Names synced_names_;
   std::vector<NameChange> unsynced_names_;
   std::vector<Failure> failures_;
+  std::vector<Task> timers_;
 };
 
 }  // namespace weir::log

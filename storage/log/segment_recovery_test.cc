@@ -664,7 +664,9 @@ TEST(MisdirectedBatch, IsNoticedAfterAKillIfItHasBypassedTheJournal) {
     return BatchAt(offset, 1, std::string(kLargeBytes, letter));
   };
   Replica t({large(0, 'v'), large(1, 'v'), BatchAt(2, 1, "last")}, {}, Flush::kJournal);
-  t.FillAndStop(Stop::kKill);
+  t.Fill();
+  t.world.RunTimers();
+  t.StopBy(Stop::kKill);
   const Place place = t.PlaceOf(1);
   const std::string other = large(1, 'w');
   t.Edit(place.path,

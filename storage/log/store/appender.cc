@@ -107,7 +107,7 @@ host::Task<void> Appender::Loop() {
     syncer_.TellDurable();
     if (log_.turns.is_abandoned()) break;
     const auto identifiers = log_.segments.back()->identifiers;
-    if (!identifiers->is_full() && !syncer_.HasBypassingBatch()) continue;
+    if (!identifiers->is_full()) continue;
     wrote = co_await identifiers->Write();
     if (log_.turns.is_abandoned()) break;
     if (!wrote) log_.Fail(wrote.error());

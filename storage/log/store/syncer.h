@@ -28,8 +28,6 @@ class Syncer {
   void Append(Offset base, const records::BatchHeader& header, const Pieces& pieces);
   // Whether every batch that is not yet durable has gone to the journal.
   bool JournalsAll() const { return journaled_ && !journaled_->is_bypassed(); }
-  // The journal will list such a batch only by its offsets, size and leader epoch.
-  bool HasBypassingBatch() const { return journaled_ && journaled_->is_bypassed(); }
   // So many bytes more are in the files, up to ends.written.
   void Wrote(uint64_t bytes);
   // Begins to sync, if that is due.
@@ -54,6 +52,7 @@ class Syncer {
  private:
   bool WantsSync() const;
   bool IsNearRoll() const;
+  void WriteIdentifiersSoon();
   host::Task<void> Loop();
   // Acknowledgements wait only for this.
   host::Task<Result<void>> SyncRecords();
@@ -65,6 +64,9 @@ class Syncer {
   std::unique_ptr<Journaled> journaled_;
   // The end of the last marker that has bypassed the journal, until its sync begins.
   std::optional<Offset> marker_end_;
+  // A timer will ask for the buffered identifiers to be written, and then has.
+  bool has_identifier_timer_ = false;
+  bool are_identifiers_due_ = false;
   // Of what was written since the last sync began.
   uint64_t unsynced_bytes_ = 0;
   // A background sync begins at this many. It is chosen anew for each.
