@@ -206,6 +206,8 @@ void Region::ElectUncleanly(const std::string& topic, const std::string& survivo
   request.add_names(FirstPartitionName(topic));
   request.set_election(v1::ElectLeadersRequest::ELECTION_UNCLEAN);
   Call<v1::ElectLeadersResponse>("Partitions/ElectLeaders", request);
+  // Until it serves, it would give way to the others when they return.
+  cluster_.world().RunFor(std::chrono::seconds(1));
   EXPECT_EQ(LeaderOf(topic), survivor);
   Heal();
 }
