@@ -524,6 +524,21 @@ TEST(AbortMarkers, EmptyAnAbortedBatchWhoseMarkerIsLost) {
   EXPECT_THAT(aborted, testing::IsEmpty());
 }
 
+TEST(AbortMarkers, AreNotThoseOfALaterTransactionAtTheSameOffset) {
+  AbortMarkers markers;
+  // A download that starts again finds them twice.
+  for (int round = 0; round < 2; ++round) {
+    for (const auto& [offset, commits] : {std::pair(3, true), {5, false}}) {
+      std::string marker =
+          records::BatchOf({{ProducerId(1), ProducerEpoch(0)}, commits}, {1}).ToString();
+      records::Stamp(marker.data(), Offset(offset), LeaderEpoch(1));
+      markers.Find(Bytes::FromString(marker));
+    }
+    EXPECT_FALSE(markers.Has({ProducerId(1), Offset(0), Offset(5), Offset(6)}));
+    EXPECT_TRUE(markers.Has({ProducerId(1), Offset(4), Offset(5), Offset(6)}));
+  }
+}
+
 class TurningOffTest : public ReplicaCopiesTest {
  protected:
   void TurnOff(bool deletes) {

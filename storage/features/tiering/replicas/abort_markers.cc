@@ -25,8 +25,14 @@ void AbortMarkers::Find(const Bytes& batches) {
   while (const auto batch = *run.Next()) {
     const auto marker =
         records::MarkerIn(batch->header, batch->bytes.view().substr(records::kHeaderBytes));
-    if (!marker || marker->commits) continue;
-    found_.emplace(batch->header.base_offset, batch->header.producer_id);
+    if (!marker) continue;
+    const Offset offset = batch->header.base_offset;
+    Offset& latest = latest_.try_emplace(batch->header.producer_id, -1).first->second;
+    if (!marker->commits) {
+      previous_.try_emplace({offset, batch->header.producer_id},
+                            latest < offset ? latest : Offset(-1));
+    }
+    latest = offset;
   }
 }
 

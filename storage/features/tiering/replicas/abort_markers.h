@@ -4,7 +4,7 @@
 // local log cannot express that, so its records are emptied, as compaction would. Pure.
 #pragma once
 
-#include <set>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -15,10 +15,12 @@ namespace weir::tier {
 
 class AbortMarkers {
  public:
-  // Notes the abort markers among whole batches.
+  // Notes the markers among whole batches. They follow those of the previous call, or begin anew.
   void Find(const Bytes& batches);
+  // A later transaction of the same producer can have got the lost marker's offset.
   bool Has(const log::AbortedTransaction& aborted) const {
-    return found_.contains({aborted.marker, aborted.producer});
+    const auto found = previous_.find({aborted.marker, aborted.producer});
+    return found != previous_.end() && found->second < aborted.first;
   }
 
   // Removes from `aborted`, which describes `batches`, those whose marker was not found, and
@@ -26,7 +28,9 @@ class AbortMarkers {
   Pieces WithoutUnmarked(const Bytes& batches, std::vector<log::AbortedTransaction>& aborted) const;
 
  private:
-  std::set<std::pair<Offset, ProducerId>> found_;
+  // For each abort marker, the offset of its producer's previous marker, or -1.
+  std::map<std::pair<Offset, ProducerId>, Offset> previous_;
+  std::map<ProducerId, Offset> latest_;
 };
 
 }  // namespace weir::tier

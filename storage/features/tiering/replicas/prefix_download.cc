@@ -13,6 +13,7 @@
 #include "storage/features/tiering/replicas/replica_reads.h"
 #include "storage/features/tiering/tasks/verified_object.h"
 #include "storage/log/format/identifier.h"
+#include "storage/partition/batch_end.h"
 
 namespace weir::tier {
 namespace {
@@ -21,6 +22,7 @@ namespace {
 constexpr uint64_t kPrefixBytesMax = 128 << 20;
 // An index has 31 bits for an offset within its segment.
 constexpr int64_t kPrefixOffsetsMax = int64_t{1} << 30;
+constexpr size_t kScanBytes = 1 << 20;
 // The log may have to close its active segment first.
 constexpr int kPrependAttempts = 20;
 constexpr Duration kPrependPause = std::chrono::milliseconds(50);
@@ -115,15 +117,19 @@ host::Task<Result<void>> PrefixDownload::Run() {
 }
 
 host::Task<Result<void>> PrefixDownload::FindLaterMarkers() {
+  Offset next = end_;
   for (const log::AbortedTransaction& aborted : prefix_.aborted) {
-    const partition::Partition* replica = Unchanged();
-    if (replica == nullptr) co_return ReplicaHasChanged();
-    log::Log& log = *replica->settled_log();
-    if (aborted.marker < end_ || aborted.marker >= log.written() || markers_.Has(aborted)) continue;
-    const auto batch = co_await services_.scope.Await<Result<Bytes>>(
-        [&](auto done) { log.Read(aborted.marker, aborted.marker + 1, 1, std::move(done)); });
-    if (!batch) co_return std::unexpected(batch.error());
-    markers_.Find(*batch);
+    while (next <= aborted.marker) {
+      const partition::Partition* replica = Unchanged();
+      if (replica == nullptr) co_return ReplicaHasChanged();
+      log::Log& log = *replica->settled_log();
+      if (aborted.marker >= log.written()) break;
+      const auto batches = co_await services_.scope.Await<Result<Bytes>>(
+          [&](auto done) { log.Read(next, aborted.marker + 1, kScanBytes, std::move(done)); });
+      if (!batches) co_return std::unexpected(batches.error());
+      markers_.Find(*batches);
+      next = partition::EndOfBatches(batches->view()).value_or(aborted.marker + 1);
+    }
   }
   co_return Result<void>();
 }
