@@ -103,7 +103,8 @@ class Workload final : public StreamEvents {
       stream.Forget();
       end = Offset(end.value() / 2);
     } else if (choice == 1) {
-      stream.AppendIdentifier(end, end + 1, epoch, length);
+      record.extent.checksum = ~length;
+      stream.AppendIdentifier(record.extent);
       ++end;
     } else {
       record.batch = RandomText(random_, length);

@@ -50,9 +50,10 @@ std::optional<std::vector<Frame::Record>> RecordsOf(const FrameHead& head, std::
   std::vector<Frame::Record> records;
   uint64_t at = summary.size() + head.repeated_bytes;
   while (!table.rest().empty()) {
-    const auto record = RecordHead::Decode(table.Run(RecordHead::kBytes));
+    auto record = RecordHead::Decode(table.Run(RecordHead::kBytes));
     const auto checksum = table.Fixed<uint32_t>();
     if (!record) return std::nullopt;
+    if (record->kind == RecordKind::kIdentifier) record->checksum = checksum;
     const std::string_view batch = RangeOf(bytes, at, record->body_bytes());
     const bool is_intact = batch.size() == record->length && !batch.empty() &&
                            (codec::Crc32c(batch) == checksum ||
@@ -159,7 +160,7 @@ FrameBuilder::FrameBuilder(size_t records) {
 
 void FrameBuilder::Add(const RecordHead& record, Pieces batch) {
   CHECK_EQ(SizeOf(batch), record.body_bytes());
-  uint32_t checksum = 0;
+  uint32_t checksum = record.checksum;
   for (Bytes& piece : batch) {
     checksum = codec::Crc32c(piece.view(), checksum);
     pieces_.push_back(std::move(piece));

@@ -27,10 +27,12 @@ class FileStream final : public Stream {
     RecordHead head{partition_, RecordKind::kAppend, base, end, epoch, length};
     return writer_->Tell(head, std::move(batches));
   }
-  void AppendIdentifier(Offset base, Offset end, LeaderEpoch epoch, uint32_t length) override {
-    CHECK_LT(base, end);
-    CHECK_GT(length, 0U);
-    writer_->Tell({partition_, RecordKind::kIdentifier, base, end, epoch, length}, {});
+  void AppendIdentifier(const Extent& batch) override {
+    CHECK_LT(batch.base, batch.end);
+    CHECK_GT(batch.length, 0U);
+    writer_->Tell({partition_, RecordKind::kIdentifier, batch.base, batch.end, batch.epoch,
+                   batch.length, batch.checksum},
+                  {});
   }
   Ticket Forget() override {
     return writer_->Tell({.partition = partition_, .kind = RecordKind::kForget}, {});

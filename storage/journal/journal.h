@@ -93,11 +93,10 @@ class Stream {
   // Nothing where it is too much for the journal: then the segments have to be synced.
   virtual std::optional<Ticket> Append(Offset base, Offset end, LeaderEpoch epoch,
                                        Pieces batches) = 0;
-  // Records a batch of `length` bytes that bypassed the journal and is synced in its segment. The
-  // log ended at `base` before it, and at `end` after it. The record takes a ticket, but starts no
-  // write at once: it goes with the next frame, within 50 ms. This and Append are called in the
-  // order of offsets.
-  virtual void AppendIdentifier(Offset base, Offset end, LeaderEpoch epoch, uint32_t length) = 0;
+  // Records a batch that bypassed the journal and is synced in its segment. The record takes a
+  // ticket, but starts no write at once: it goes with the next frame, within 50 ms. This and Append
+  // are called in the order of offsets.
+  virtual void AppendIdentifier(const Extent& batch) = 0;
   // The segments hold all that was told, synced, or it no longer matters: when this is committed,
   // no start finds any of it, and offsets may be given anew.
   virtual Ticket Forget() = 0;

@@ -187,7 +187,10 @@ class ModelLog final : public StreamEvents {
     if (ticket) {
       ends_[last_ = *ticket] = entry.end;
     } else {
-      stream_->AppendIdentifier(entry.base, entry.end, LeaderEpoch(1), text.size());
+      stream_->AppendIdentifier({.length = static_cast<uint32_t>(text.size()),
+                                 .base = entry.base,
+                                 .end = entry.end,
+                                 .epoch = LeaderEpoch(1)});
       segments.synced = segments.written.size();
       after_all_ = entry.end;
       TellAfterAll();

@@ -306,7 +306,8 @@ TEST(Journal, WritesAnIdentifierWithTheNextFrameOrAfterAShortDelay) {
     JournalFixture t;
     t.Open();
     Logs logs(t, 2);
-    logs[0].stream().AppendIdentifier(Offset(3), Offset(9), LeaderEpoch(2), 1 << 20);
+    logs[0].stream().AppendIdentifier(
+        {.length = 1 << 20, .base = Offset(3), .end = Offset(9), .epoch = LeaderEpoch(2)});
     EXPECT_EQ(FramesAfter(t, kIdle / 40), 0u);
     if (way == "append") logs[1].Append("a");
     if (way == "idle") {

@@ -29,6 +29,9 @@ struct RecordHead {
   LeaderEpoch epoch;
   // Of the batch.
   uint32_t length = 0;
+  // The checksum in the header of a kIdentifier's batch, or 0 if that is not known. The frame's
+  // table has it in the place of a copy's checksum, so it is no part of the encoded head.
+  uint32_t checksum = 0;
 
   // How many bytes of batches the journal stores for this record.
   uint32_t body_bytes() const { return kind == RecordKind::kAppend ? length : 0; }

@@ -19,8 +19,8 @@ void TailFold::Apply(const RecordHead& head, std::optional<uint64_t> position, T
                 !PLANTED_BUG("journal: records outlive a lost Forget"))) {
     found = {.tail = {}, .first = ticket};
   }
-  found.tail.push_back(
-      {position.value_or(0), head.length, head.offset, head.end, head.epoch, position.has_value()});
+  found.tail.push_back({position.value_or(0), head.length, head.offset, head.end, head.epoch,
+                        position.has_value(), head.checksum});
   found.last = ticket;
 }
 

@@ -24,6 +24,8 @@ struct Extent {
   // Whether the journal has the batch at `position`, or only this identifier: the batch
   // bypassed the journal, or its copy is corrupt.
   bool has_copy = true;
+  // As in RecordHead.
+  uint32_t checksum = 0;
   bool operator==(const Extent&) const = default;
 };
 

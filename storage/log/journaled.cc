@@ -19,10 +19,11 @@ Journaled::Journaled(journal::Journal& journal, const PartitionId& partition, Of
       written_(end),
       committed_end_(end) {}
 
-void Journaled::Append(Offset base, Offset end, LeaderEpoch epoch, const Pieces& batch) {
+void Journaled::Append(Offset base, const records::BatchHeader& header, const Pieces& batch) {
   if (!stream_) return;
   const size_t bytes = SizeOf(batch);
-  Route({base, end, epoch, bytes, bytes < stream_->backlog_bytes_max() ? batch : Pieces()});
+  Route({base, header.end_offset(), header.leader_epoch, bytes, header.checksum,
+         bytes < stream_->backlog_bytes_max() ? batch : Pieces()});
 }
 
 void Journaled::Route(Batch batch) {
@@ -81,8 +82,11 @@ void Journaled::Synced(Offset synced) {
   if (!stream_) return;
   while (!in_files_.empty() && in_files_.front().end <= synced) {
     const Batch& batch = in_files_.front();
-    stream_->AppendIdentifier(batch.base, batch.end, batch.epoch,
-                              static_cast<uint32_t>(batch.bytes));
+    stream_->AppendIdentifier({.length = static_cast<uint32_t>(batch.bytes),
+                               .base = batch.base,
+                               .end = batch.end,
+                               .epoch = batch.epoch,
+                               .checksum = batch.checksum});
     // It counts when all before it is committed, which a crash could otherwise remove.
     uncommitted_.push_back({last_, in_files_.front().end});
     in_files_.pop_front();

@@ -14,6 +14,7 @@
 
 #include "common/collections/compact_queue.h"
 #include "common/host/task.h"
+#include "common/records/batch.h"
 #include "storage/journal/journal.h"
 
 namespace weir::log {
@@ -33,8 +34,8 @@ class Journaled final : public journal::StreamEvents {
   // Attaches. `end`: of the files, in which all is synced.
   Journaled(journal::Journal& journal, const PartitionId& partition, Offset end, Hooks hooks);
 
-  // The log, which ended at `base`, now ends at `end`: with this batch, of `epoch`.
-  void Append(Offset base, Offset end, LeaderEpoch epoch, const Pieces& batch);
+  // The log, which ended at `base`, now ends with this batch.
+  void Append(Offset base, const records::BatchHeader& header, const Pieces& batch);
   // All below is on stable storage, in the journal or in the files.
   Offset committed() const { return committed_end_; }
   // Whether some batch waits for a sync of the files.
@@ -82,6 +83,7 @@ class Journaled final : public journal::StreamEvents {
     Offset end;
     LeaderEpoch epoch;
     size_t bytes = 0;
+    uint32_t checksum = 0;
     // Empty if it can never go to the journal.
     Pieces pieces;
   };

@@ -77,7 +77,7 @@ host::Task<Result<void>> SaveJournal(host::Host host, std::string folder, Journa
   for (size_t i = 0; i < batches.size(); ++i) {
     const journal::Extent& extent = copies.tail[i];
     if (batches[i].empty()) {
-      stream->AppendIdentifier(extent.base, extent.end, extent.epoch, extent.length);
+      stream->AppendIdentifier(extent);
     } else if (!stream->Append(extent.base, extent.end, extent.epoch, {batches[i]})) {
       co_return Fail(Error::Kind::kUnavailable, PathIn(folder) + " is too small");
     }

@@ -142,7 +142,8 @@ std::optional<Identifier> TailRecovery::IdentifyByJournal(Boundary boundary) con
                     .end = extent->end,
                     .position = boundary.position,
                     .size = extent->length,
-                    .epoch = extent->epoch};
+                    .epoch = extent->epoch,
+                    .checksum = extent->checksum};
 }
 
 // A log that is reopened in a running process has no tail, so the journal is searched before
@@ -191,7 +192,7 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
     Bytes copy;
     if (batch->is_identified && !(batch->is_intact() && batch->slot)) {
       Identifier wanted = batch->identifier;
-      // The journal's record lacks the batch's checksum, so only the copy tells it from another
+      // A record with a copy lacks the batch's checksum, so only that copy tells it from another
       // batch with the same offsets and size.
       if (!batch->slot) wanted.checksum = 0;
       CO_ASSIGN_OR_RETURN(copy, co_await journal_->IntactCopyOf(wanted));

@@ -659,14 +659,12 @@ TEST(MisdirectedBatch, GivesWayToTheJournalsCopy) {
   EXPECT_EQ(t.Reads(), t.intact());
 }
 
-TEST(MisdirectedBatch, IsNoticedAfterAKillIfItHasBypassedTheJournal) {
+TEST(MisdirectedBatch, IsNoticedIfTheRightOneHasBypassedTheJournal) {
   const auto large = [](int64_t offset, char letter) {
     return BatchAt(offset, 1, std::string(kLargeBytes, letter));
   };
   Replica t({large(0, 'v'), large(1, 'v'), BatchAt(2, 1, "last")}, {}, Flush::kJournal);
-  t.Fill();
-  t.world.RunTimers();
-  t.StopBy(Stop::kKill);
+  t.FillAndStop(Stop::kKill);
   const Place place = t.PlaceOf(1);
   const std::string other = large(1, 'w');
   t.Edit(place.path,

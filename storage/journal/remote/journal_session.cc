@@ -61,10 +61,9 @@ void JournalSession::Append(const PartitionId& partition, Offset base, Offset en
   }
 }
 
-void JournalSession::AppendIdentifier(const PartitionId& partition, Offset base, Offset end,
-                                      LeaderEpoch epoch, uint32_t length) {
+void JournalSession::AppendIdentifier(const PartitionId& partition, const Extent& batch) {
   Stream& stream = StreamOf(partition);
-  stream.AppendIdentifier(base, end, epoch, length);
+  stream.AppendIdentifier(batch);
   AddTicket(stream.newest());
 }
 

@@ -40,8 +40,7 @@ class JournalSession {
   void Detach(const PartitionId& partition);
   void Append(const PartitionId& partition, Offset base, Offset end, LeaderEpoch epoch,
               Pieces batches);
-  void AppendIdentifier(const PartitionId& partition, Offset base, Offset end, LeaderEpoch epoch,
-                        uint32_t length);
+  void AppendIdentifier(const PartitionId& partition, const Extent& batch);
   void ForgetAttached(const PartitionId& partition);
   void Synced(const PartitionId& partition, Ticket mark);
 

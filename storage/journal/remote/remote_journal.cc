@@ -85,10 +85,9 @@ class RemoteJournal::RemoteStream final : public Stream {
     return state_->NextTicket(partition_);
   }
 
-  void AppendIdentifier(Offset base, Offset end, LeaderEpoch epoch, uint32_t length) override {
-    state_->Send([id = partition_, base, end, epoch, length](JournalSession& session) {
-      session.AppendIdentifier(id, base, end, epoch, length);
-    });
+  void AppendIdentifier(const Extent& batch) override {
+    state_->Send(
+        [id = partition_, batch](JournalSession& session) { session.AppendIdentifier(id, batch); });
     state_->NextTicket(partition_);
   }
 

@@ -2,8 +2,6 @@
 #include "storage/log/store/syncer.h"
 
 #include <algorithm>
-#include <chrono>
-#include <tuple>
 #include <utility>
 
 #include "common/base/planted_bug.h"
@@ -17,7 +15,6 @@ namespace {
 constexpr uint64_t kUnsyncedBytesMax = 1 << 20;
 constexpr uint64_t kUnsyncedBytesMin = 256 << 10;
 constexpr uint64_t kNearRollBytesMax = 64 << 20;
-constexpr Duration kIdentifierDelay = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -39,7 +36,7 @@ std::unique_ptr<Journaled> Syncer::Attach(InDirectory journal) {
 }
 
 void Syncer::Append(Offset base, const records::BatchHeader& header, const Pieces& pieces) {
-  if (journaled_) journaled_->Append(base, header.end_offset(), header.leader_epoch, pieces);
+  if (journaled_) journaled_->Append(base, header, pieces);
   if (header.is_control() && journaled_ && !JournalsAll()) marker_end_ = header.end_offset();
 }
 
@@ -51,24 +48,10 @@ void Syncer::Wrote(uint64_t bytes) {
         kUnsyncedBytesMin + (log_.host.random.Next() % (kUnsyncedBytesMax - kUnsyncedBytesMin));
   }
   if (journaled_) journaled_->Written(log_.ends.written);
-  if (journaled_ && !JournalsAll()) WriteIdentifiersSoon();
-}
-
-// The journal lacks the checksum of a batch that bypasses it. Writing each such identifier at once
-// would cost a tenth more CPU.
-void Syncer::WriteIdentifiersSoon() {
-  if (std::exchange(has_identifier_timer_, true)) return;
-  log_.host.strand.RunAt(log_.host.clock.Now() + kIdentifierDelay, [this, weak = log_.owner] {
-    const auto held = weak.lock();
-    if (!held || log_.turns.IsOver()) return;
-    has_identifier_timer_ = false;
-    are_identifiers_due_ = true;
-    Start();
-  });
 }
 
 void Syncer::Start() {
-  if (log_.turns.MaySync() && (WantsSync() || are_identifiers_due_)) log_.Spawn(Loop());
+  if (log_.turns.MaySync() && WantsSync()) log_.Spawn(Loop());
 }
 
 bool Syncer::WantsSync() const {
@@ -89,13 +72,7 @@ bool Syncer::IsNearRoll() const {
 
 host::Task<void> Syncer::Loop() {
   Turns::Busy busy(log_.turns, Work::kSync);
-  while (log_.turns.CanSync() && (WantsSync() || are_identifiers_due_)) {
-    if (std::exchange(are_identifiers_due_, false)) {
-      const std::shared_ptr<IdentifierWriter> writer = identifiers();
-      // The next sync of the identifiers meets a lasting error again, and reports it.
-      if (writer) std::ignore = co_await writer->Write();
-      continue;
-    }
+  while (log_.turns.CanSync() && WantsSync()) {
     const bool is_asked = journaled_ && journaled_->is_asked();
     // Only its identifier has a second copy of a bypassing marker's outcome.
     const bool has_marker = marker_end_.has_value();

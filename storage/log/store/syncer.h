@@ -52,7 +52,6 @@ class Syncer {
  private:
   bool WantsSync() const;
   bool IsNearRoll() const;
-  void WriteIdentifiersSoon();
   host::Task<void> Loop();
   // Acknowledgements wait only for this.
   host::Task<Result<void>> SyncRecords();
@@ -64,9 +63,6 @@ class Syncer {
   std::unique_ptr<Journaled> journaled_;
   // The end of the last marker that has bypassed the journal, until its sync begins.
   std::optional<Offset> marker_end_;
-  // A timer will ask for the buffered identifiers to be written, and then has.
-  bool has_identifier_timer_ = false;
-  bool are_identifiers_due_ = false;
   // Of what was written since the last sync began.
   uint64_t unsynced_bytes_ = 0;
   // A background sync begins at this many. It is chosen anew for each.
