@@ -26,6 +26,8 @@ struct IdentifiedEnd {
   uint64_t synced_position = 0;
   // The file ends with an intact identifier, so nothing suggests that later ones are lost.
   bool looks_complete = false;
+  // All identifiers from this offset on are inferred.
+  Offset inferred_from = Offset::Max();
 };
 
 class IdentifierReader {
@@ -46,7 +48,8 @@ class IdentifierReader {
   // The segment has about the offsets in [base, end).
   host::Task<Result<void>> Seek(Offset offset, Offset base, Offset end);
   host::Task<Result<uint64_t>> CountSlots();
-  // Looks no further back than the batch that ends at `position`.
+  // Apart from inferred identifiers, it looks no further back than the batch that ends at
+  // `position`.
   host::Task<Result<IdentifiedEnd>> FindEnd(uint64_t position);
 
   // Passes the identifiers that lie before `boundary`. Returns false if Read must come first.

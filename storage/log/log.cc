@@ -111,6 +111,7 @@ class FileLog final : public Log {
   bool is_end_unverified() const override { return store_->end_doubt() != EndDoubt::kNone; }
   bool may_lack_end() const override { return store_->end_doubt() == EndDoubt::kMayLack; }
   bool has_lost_start() const override { return store_->has_lost_start(); }
+  Offset unconfirmed_from() const override { return store_->unconfirmed_from(); }
   void ConfirmEnd() override { store_->ConfirmEnd(); }
   void Close(Callback<void(Result<void>)> done) override { store_->Close(std::move(done)); }
 

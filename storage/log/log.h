@@ -310,6 +310,10 @@ class Log {
   virtual bool is_end_unverified() const = 0;
   // Beyond that, the journal was corrupt or bytes were set aside, so a loss has to be reported.
   virtual bool may_lack_end() const = 0;
+  // Recovery found the batches from this offset on without an identifier, so one may be another
+  // partition's. It is at or above end() if there are none, and after ConfirmEnd or an append from
+  // a leader.
+  virtual Offset unconfirmed_from() const = 0;
   virtual void ConfirmEnd() = 0;
   // It was opened without its checkpoint, so records that were deleted may be back.
   virtual bool has_lost_start() const = 0;

@@ -375,6 +375,7 @@ host::Task<Result<void>> Recovery::TakeGrown(Offset base, Offset next) {
   found_.scanned_bytes += recovered.scanned_bytes;
   if (turns_ != nullptr) turns_->CountScanned(recovered.scanned_bytes);
   found_.Doubt(recovered.end_doubt);
+  found_.unconfirmed_from = recovered.unconfirmed_from;
   // Nothing says how far the last segment of a `cache` log had grown since its checkpoint.
   if (recovered.is_short && next == Offset::Max() && !options_.flush) {
     found_.Doubt(EndDoubt::kMayLack);

@@ -35,6 +35,7 @@ struct Recovered {
   bool may_have_gaps = false;
   bool has_lost_start = false;
   EndDoubt end_doubt = EndDoubt::kNone;
+  Offset unconfirmed_from = Offset::Max();
   // As they are in the folder.
   std::optional<Checkpoint> checkpoint;
   LeaderEpochs saved_epochs;

@@ -82,6 +82,7 @@ class TailRecovery {
   host::Task<Result<void>> TakeBatches(SegmentScan* scan);
   void CheckContinuity(ScannedBatch& batch) const;
   BatchEvidence EvidenceOf(const ScannedBatch& batch, const Bytes& copy) const;
+  void Infer(ScannedBatch& batch, bool has_copy);
   void Take(const ScannedBatch& batch);
   host::Task<Result<void>> SetAside();
   host::Task<Result<void>> MakeDurable(uint64_t first_slot);
@@ -110,6 +111,7 @@ host::Task<Result<RecoveredSegment>> TailRecovery::Run() {
                       .may_have_gaps = recovery_.may_have_gaps};
   SegmentScan scan = ScanOf(recovery_.folder, *segment_, records_, slots, std::move(options));
   CO_ASSIGN_OR_RETURN(identified_, co_await scan.identifiers().FindEnd(clean_bytes_));
+  recovered_.unconfirmed_from = identified_.inferred_from;
   const uint64_t end = std::min<uint64_t>(std::max(file_bytes_, identified_.position), INT32_MAX);
   // A clean stop leaves nothing to scan.
   if (end <= clean_bytes_) co_return recovered_;
@@ -229,6 +231,7 @@ host::Task<Result<void>> TailRecovery::TakeBatches(SegmentScan* scan) {
       batch->bytes = copy.view();
       batch->fault.clear();
     }
+    if (batch->is_intact() && !batch->slot) Infer(*batch, /*has_copy=*/!copy.empty());
     Take(*batch);
   }
   co_return Result<void>();
@@ -275,6 +278,20 @@ BatchEvidence TailRecovery::EvidenceOf(const ScannedBatch& batch, const Bytes& c
           .has_known_end = back.offset != Offset::Max(),
           .hides_epochs = is_last() && HidesEpochs(recovery_.options->has_other_replicas,
                                                    recovery_.epoch, batch.next_epoch)};
+}
+
+// The batch has no identifier. If the journal cannot confirm it either, it may have been
+// acknowledged, or be another partition's. It stays until another replica can tell.
+void TailRecovery::Infer(ScannedBatch& batch, bool has_copy) {
+  const journal::Extent* extent = journal_->At(batch.identifier.base);
+  const bool is_confirmed = has_copy || (batch.is_identified && extent && extent->checksum != 0);
+  Offset& from = recovered_.unconfirmed_from;
+  if (!is_confirmed && is_last() && !recovery_.is_foreign) {
+    from = std::min(from, batch.identifier.base);
+    recovered_.end_doubt = EndDoubt::kUnverified;
+  }
+  batch.identifier.is_inferred =
+      batch.identifier.base >= from && !PLANTED_BUG("tails: a recovery confirms what it finds");
 }
 
 void TailRecovery::Take(const ScannedBatch& batch) {

@@ -45,8 +45,10 @@ struct RecoveredSegment {
   uint64_t scanned_bytes = 0;
   // It is shorter than the checkpoint says.
   bool is_short = false;
-  // There is some if anything followed the last batch that was kept.
+  // There is some if anything followed the last batch that was kept, or nothing confirms a batch.
   EndDoubt end_doubt = EndDoubt::kNone;
+  // As in Log.
+  Offset unconfirmed_from = Offset::Max();
 };
 
 // The pointers outlive the call.

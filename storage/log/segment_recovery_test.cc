@@ -48,7 +48,8 @@ TEST(RecoveryTable, KeepsIntactBatches) {
     t.FillAndStop(Stop::kPowerFailure);
     t.Open();
     EXPECT_EQ(t.Reads(), "........");
-    EXPECT_FALSE(t.log->is_end_unverified());
+    // Without a journal, nothing confirms the batches whose identifiers were still buffered.
+    EXPECT_EQ(t.log->is_end_unverified(), flush == Flush::kFiles);
   }
 }
 
@@ -671,6 +672,28 @@ TEST(MisdirectedBatch, IsNoticedIfTheRightOneHasBypassedTheJournal) {
          [&](std::string& bytes) { bytes.replace(place.position, other.size(), other); });
   ASSERT_TRUE(t.OpenAfter(Stop::kKill));
   EXPECT_EQ(t.Reads(), ".x.");
+}
+
+TEST(MisdirectedBatch, StaysUnconfirmedThroughRestartsUntilTheEndIsConfirmed) {
+  Replica t(SizedHistory("sLs"), {}, Flush::kJournal);
+  t.FillAndStop(Stop::kKill);
+  ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+  EXPECT_GE(t.log->unconfirmed_from(), t.log->end());
+  t.log->ConfirmEnd();
+  t.StopBy(Stop::kClean);
+  t.Edit(t.PlaceOf(2).path,
+         [](std::string& bytes) { bytes += BatchAt(3, 1, "other") + BatchAt(4, 1, "other"); });
+  ASSERT_TRUE(t.OpenAfter(Stop::kClean));
+  for (const Stop stop : {Stop::kClean, Stop::kPowerFailure, Stop::kKill}) {
+    t.StopBy(stop);
+    ASSERT_TRUE(t.OpenAfter(stop));
+    EXPECT_EQ(t.log->unconfirmed_from(), Offset(3));
+    EXPECT_TRUE(t.log->is_end_unverified());
+  }
+  t.log->ConfirmEnd();
+  t.StopBy(Stop::kClean);
+  ASSERT_TRUE(t.OpenAfter(Stop::kClean));
+  EXPECT_GE(t.log->unconfirmed_from(), t.log->end());
 }
 
 TEST(CorruptMarker, KeepsItsOutcomeIfItHasBypassedTheJournal) {

@@ -173,6 +173,7 @@ std::optional<ScannedBatch> SegmentScan::NextIdentified(const Identifier& identi
   });
   if (!batch) return batch;
   if (!batch->is_intact()) batch->identifier = identifier;
+  batch->identifier.is_inferred = identifier.is_inferred;
   batch->is_identified = true;
   return batch;
 }

@@ -7,6 +7,8 @@
 #include <utility>
 #include <variant>
 
+#include "common/base/planted_bug.h"
+
 namespace weir::partition {
 namespace {
 
@@ -17,6 +19,29 @@ bool MayHaveLostStart(const log::Log& log) {
 }
 
 }  // namespace
+
+std::optional<Feeds::Wanted> Feeds::CompareTail(replica::FollowRequest& request) {
+  if (!replica_.stands() || !replica_.rules->leads() ||
+      replica_.rules->assignment().leader_epoch != request.leader_epoch) {
+    return std::nullopt;
+  }
+  log::Log* log = replica_.log.get();
+  const Offset unconfirmed = replica_.unconfirmed_from();
+  if (unconfirmed < std::min({log->end(), request.offset, request.described_from}) &&
+      !PLANTED_BUG("tails: the leader does not ask")) {
+    return Wanted{unconfirmed, log->end()};
+  }
+  // The follower's copy may be all that can repair a corrupt batch.
+  request.may_be_compacted =
+      request.unconfirmed_from < std::min(request.offset, replica_.clean_end) &&
+      log->may_have_gaps() && log->damages().empty();
+  const auto& theirs = request.fingerprints;
+  if (theirs.empty()) return std::nullopt;
+  const auto* ours = replica_.fingerprints.Find(log, theirs.front().base, theirs.back().end);
+  if (ours == nullptr) return Wanted();
+  request.comparison = replica::Compare({*ours, unconfirmed}, {theirs, request.unconfirmed_from});
+  return std::nullopt;
+}
 
 bool Feeds::YieldsTo(const replica::FollowRequest& request) {
   if (!replica_.stands() || replica_.is_handing_over) return false;
@@ -44,6 +69,7 @@ replica::FollowAnswer Feeds::Follow(const replica::FollowRequest& request,
       replica_.rules->FollowerFollows(request, replica_.log->epochs(), replica_.Now());
   if (std::holds_alternative<replica::Accepted>(answer)) {
     feeds_[request.node] = feed;
+    replica_.fingerprints.Clear();
     heard_at_ = replica_.Now();
     // The log start offset of a tiered partition is in the metadata.
     if (MayHaveLostStart(*replica_.log) && !replica_.remote_log() && request.start > own.start) {

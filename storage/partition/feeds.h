@@ -33,6 +33,15 @@ class Feeds {
   explicit Feeds(LocalReplica& replica)
       : replica_(replica), tell_soon_(replica.host.strand, [this] { Tell(); }) {}
 
+  // The next Follow must have the fingerprints of the batches in these offsets.
+  struct Wanted {
+    Offset from;
+    Offset to;
+  };
+
+  // Adds to `request` how the follower's last batches compare with the leader's. If that is not
+  // possible yet, it returns a value, and the follower has to ask again. It precedes the next two.
+  std::optional<Wanted> CompareTail(replica::FollowRequest& request);
   // As in replica::Replica. It is also asked while an elected replica does not serve yet.
   bool YieldsTo(const replica::FollowRequest& request);
   // A feed that was accepted hears of what moves until Unfollow or OnStopped; a newer one of the

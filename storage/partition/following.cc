@@ -17,6 +17,7 @@ namespace {
 
 // What holds a follower back may end otherwise than by time.
 constexpr Duration kLookAgain = std::chrono::milliseconds(500);
+constexpr Duration kReadWithin = std::chrono::milliseconds(10);
 
 Offset CorruptEndOf(const log::Log& log) {
   Offset end(0);
@@ -115,6 +116,7 @@ void Following::SendFollow() {
   node::v1::FromFollower message;
   auto* follow = message.mutable_follow();
   const replica::FollowRequest& request = held_follow_->request;
+  if (!AddFingerprints(request, follow)) return replica_.look_at(replica_.Now() + kReadWithin);
   PutId(replica_.id, follow);
   follow->set_leader_epoch(request.leader_epoch.value());
   follow->set_node_epoch(request.node_epoch.value());
@@ -135,6 +137,27 @@ void Following::SendFollow() {
   clean_end_told_ = replica_.clean_end;
   if (connected_) streams_->Send(*connected_, std::move(message));
   held_follow_.reset();
+}
+
+bool Following::AddFingerprints(const replica::FollowRequest& request, node::v1::Follow* follow) {
+  Offset from = replica_.unconfirmed_from();
+  Offset to = request.offset;
+  if (from < to) follow->set_unconfirmed_from(from.value());
+  if (asked_.epoch == request.leader_epoch) {
+    from = std::min(from, asked_.from);
+    to = std::min(to, asked_.to);
+  }
+  follow->set_described_from(from.value());
+  const auto* fingerprints = replica_.fingerprints.Find(replica_.log.get(), from, to);
+  if (fingerprints == nullptr) return false;
+  for (const replica::Fingerprint& fingerprint : *fingerprints) {
+    auto* added = follow->add_fingerprints();
+    added->set_base(fingerprint.base.value());
+    added->set_end(fingerprint.end.value());
+    added->set_epoch(fingerprint.epoch.value());
+    added->set_checksum(fingerprint.checksum);
+  }
+  return true;
 }
 
 bool Following::IsThrottled() const {
@@ -207,6 +230,8 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message) {
                         .clean_everywhere = Offset(told.clean_everywhere())});
       if (told.has_committed_end()) {
         rules.LeaderCommittedEnd(follow.epoch, follow.follow_id, Offset(told.committed_end()));
+        asked_ = {};
+        replica_.fingerprints.Clear();
       }
       if (told.asks_for_ack()) {
         rules.AcksWanted(now);
@@ -224,6 +249,10 @@ void Following::OnLeaderMessage(const node::v1::FromLeader& message) {
     case FromLeader::kRefused: {
       const auto& told = message.refused();
       inherited_ = {Offset(told.log_start()), told.route_producers()};
+      if (told.describe_from() < told.describe_to()) {
+        asked_ = {LeaderEpoch(told.leader_epoch()), Offset(told.describe_from()),
+                  Offset(told.describe_to())};
+      }
       auto code = static_cast<ErrorCode>(told.error_code());
       // A restart would discard what may be the last copy, so it waits for the repair.
       if (code == ErrorCode::kOffsetMovedToTieredStorage && replica_.HoldsDamaged()) {

@@ -66,6 +66,8 @@ class Following final : private Follower {
   void SendAck();
   void DeleteBefore(Offset leaders);
   void SendFollow();
+  // Returns false while they are being read.
+  bool AddFingerprints(const replica::FollowRequest& request, node::v1::Follow* follow);
   // In sync or not: who has no room leaves the ISR, and then producers wait for it no longer.
   bool HasNoRoom() const { return replica_.home.room && replica_.home.room->is_scarce(); }
   // As long as it is not in sync.
@@ -79,6 +81,12 @@ class Following final : private Follower {
   std::optional<replica::Acknowledge> held_ack_;
   // Without it the leader sends nothing.
   std::optional<replica::FollowFrom> held_follow_;
+  // The leader of this epoch wants the fingerprints of these offsets, until it accepts a Follow.
+  struct {
+    LeaderEpoch epoch = kNoLeaderEpoch;
+    Offset from;
+    Offset to;
+  } asked_;
   Offset clean_end_told_;
   Offset corrupt_end_told_;
   // To which start the log is being brought, as the leader told it.

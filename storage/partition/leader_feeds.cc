@@ -66,6 +66,15 @@ std::vector<std::pair<LeaderEpoch, Offset>> EarlierEpochsOf(const node::v1::Foll
   return epochs;
 }
 
+std::vector<replica::Fingerprint> FingerprintsOf(const node::v1::Follow& follow) {
+  std::vector<replica::Fingerprint> fingerprints;
+  for (const auto& each : follow.fingerprints()) {
+    fingerprints.push_back(
+        {Offset(each.base()), Offset(each.end()), LeaderEpoch(each.epoch()), each.checksum()});
+  }
+  return fingerprints;
+}
+
 // A follower that has to restart its log learns where, and the producer state there.
 FromLeader RefusalOf(const Partition& leader, const FollowName& name, ErrorCode code) {
   const log::Log& log = *leader.log();
@@ -126,7 +135,7 @@ class FeedStream : public host::StreamEvents, public std::enable_shared_from_thi
  private:
   bool Introduce(const FromFollower& message);
   void Follow(const node::v1::Follow& follow);
-  void AnswerFollow(const FollowName& name, const replica::FollowRequest& request);
+  void AnswerFollow(const FollowName& name, replica::FollowRequest request);
   void ResumeAll();
   void HearAcks(const FromFollower& frame);
   void HearAck(const Ack& ack);
@@ -233,18 +242,23 @@ void FeedStream::Follow(const node::v1::Follow& follow) {
   const FollowName name{*id, LeaderEpoch(follow.leader_epoch()), follow.follow_id()};
   if (auto earlier = feeds_.extract(*id); !earlier.empty()) pump_.End(*earlier.mapped());
   deferred_.erase(*id);
-  AnswerFollow(name, {.node = node_,
-                      .node_epoch = NodeEpoch(follow.node_epoch()),
-                      .leader_epoch = name.epoch,
-                      .offset = Offset(follow.offset()),
-                      .last_epoch = LeaderEpoch(follow.last_epoch()),
-                      .flushed = Offset(follow.flushed()),
-                      .start = Offset(follow.log_start()),
-                      .clean_end = Offset(follow.clean_end()),
-                      .corrupt_end = Offset(follow.corrupt_end()),
-                      .earlier_epochs = EarlierEpochsOf(follow),
-                      .is_unsure = follow.is_loss_in_doubt(),
-                      .may_lack_end = follow.may_lack_end()});
+  AnswerFollow(
+      name, {.node = node_,
+             .node_epoch = NodeEpoch(follow.node_epoch()),
+             .leader_epoch = name.epoch,
+             .offset = Offset(follow.offset()),
+             .last_epoch = LeaderEpoch(follow.last_epoch()),
+             .flushed = Offset(follow.flushed()),
+             .start = Offset(follow.log_start()),
+             .clean_end = Offset(follow.clean_end()),
+             .corrupt_end = Offset(follow.corrupt_end()),
+             .earlier_epochs = EarlierEpochsOf(follow),
+             .is_unsure = follow.is_loss_in_doubt(),
+             .may_lack_end = follow.may_lack_end(),
+             .unconfirmed_from =
+                 follow.has_unconfirmed_from() ? Offset(follow.unconfirmed_from()) : Offset::Max(),
+             .described_from = Offset(follow.described_from()),
+             .fingerprints = FingerprintsOf(follow)});
 }
 
 void FeedStream::Resume(const PartitionId& id) {
@@ -263,9 +277,16 @@ void FeedStream::ResumeAll() {
   if (for_work > kDeferredReviewedEvery) deferred_timer_.Set(shared_->host.clock.Now() + for_work);
 }
 
-void FeedStream::AnswerFollow(const FollowName& name, const replica::FollowRequest& request) {
+void FeedStream::AnswerFollow(const FollowName& name, replica::FollowRequest request) {
   const PartitionId& id = name.partition;
-  if (Partition* local = shared_->find(id); local && local->feeds().YieldsTo(request)) {
+  Partition* local = shared_->find(id);
+  if (const auto wanted = local ? local->feeds().CompareTail(request) : std::nullopt) {
+    FromLeader refusal = RefusedMessage(name, ErrorCode::kUnknownLeaderEpoch, Offset(0));
+    refusal.mutable_refused()->set_describe_from(wanted->from.value());
+    refusal.mutable_refused()->set_describe_to(wanted->to.value());
+    return sender_.Send(std::move(refusal));
+  }
+  if (local && local->feeds().YieldsTo(request)) {
     return sender_.Send(
         RefusedMessage(name, ErrorCode::kLeaderNotAvailable, local->log()->start()));
   }

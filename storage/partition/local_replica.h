@@ -3,6 +3,7 @@
 // holds what only it needs; all live on one strand.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -14,6 +15,7 @@
 #include "common/metadata/remote_log.h"
 #include "proto/node/session.pb.h"
 #include "storage/log/log.h"
+#include "storage/partition/fingerprint_cache.h"
 #include "storage/partition/home.h"
 #include "storage/partition/unwritten.h"
 #include "storage/replica/replica.h"
@@ -111,6 +113,7 @@ struct LocalReplica {
   std::optional<Error> failure = {};
 
   Unwritten unwritten = {};
+  FingerprintCache fingerprints = {};
   // The log is compacted up to there, and so are those of all replicas up to the other. Invariant:
   // the latter never falls, but by a cut of the log below it.
   Offset clean_end = {};
@@ -147,6 +150,10 @@ struct LocalReplica {
   }
   // The log start offset that clients see. `log->start()` is where the local part begins.
   Offset log_start() const;
+  // As in log::Log, and never outside the log.
+  Offset unconfirmed_from() const {
+    return std::clamp(log->unconfirmed_from(), log->start(), log->end());
+  }
   // Tiering is being turned off, so the local log must hold all of the remote log.
   bool is_draining() const { return remote_log() && (wanted.is_draining || !wanted.is_tiered); }
   // Whether the local log has records whose object is missing or corrupt.

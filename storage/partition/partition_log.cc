@@ -37,6 +37,7 @@ void Partition::Reopen() {
   Settle();
   replica_.log->Close(lifetime_.Bind([this](Result<void> closed) {
     if (!closed) return Fail(closed.error().While("closing the log to change its options"));
+    replica_.fingerprints.Clear();
     replica_.log.reset();
     OpenLog();
   }));
@@ -163,6 +164,7 @@ void Partition::CutDone(Result<void> cut) {
   // What was not written before the cut never will be.
   following_.Release(Offset::Max());
   following_.WasCut();
+  replica_.fingerprints.Clear();
   // What follows there is other records.
   replica_.clean_end = std::min(replica_.clean_end, log()->end());
   replica_.clean_everywhere = std::min(replica_.clean_everywhere, log()->end());

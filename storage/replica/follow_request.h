@@ -8,6 +8,7 @@
 
 #include "common/base/error_code.h"
 #include "common/base/ids.h"
+#include "storage/replica/fingerprint.h"
 
 namespace weir::replica {
 
@@ -30,6 +31,14 @@ struct FollowRequest {
   bool is_unsure = false;
   // Its recovery found evidence of that.
   bool may_lack_end = false;
+  // As in node::v1::Follow.
+  Offset unconfirmed_from = Offset::Max();
+  Offset described_from{0};
+  std::vector<Fingerprint> fingerprints = {};
+  // The leader's driver adds how those compare with its log, and whether compaction may have
+  // changed the batches that would confirm them.
+  TailComparison comparison = {};
+  bool may_be_compacted = false;
 };
 
 // What a follower says when it stops following. Neither holds for a stream that breaks.

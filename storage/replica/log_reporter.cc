@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <ranges>
 #include <utility>
 
 #include "common/base/ids.h"
@@ -11,6 +12,7 @@
 #include "common/base/time.h"
 #include "common/metadata/log_report.h"
 #include "storage/replica/effects.h"
+#include "storage/replica/fingerprint.h"
 #include "storage/replica/follow_request.h"
 #include "storage/replica/followers.h"
 #include "storage/replica/replica_state.h"
@@ -71,20 +73,52 @@ metadata::LogReport CorruptionReport(const ReplicaState& state, const LogFaults&
   return report;
 }
 
+metadata::ReplicaLog EndingBefore(const Fingerprint& batch, metadata::ReplicaLog log) {
+  log.end = batch.base;
+  log.last_epoch = batch.epoch;
+  log.may_lack_end = true;
+  return log;
+}
+
 }  // namespace
 
 bool LogReporter::Hear(const ReplicaState& state, const FollowRequest& follower) {
   if (!state.unverified_end) return false;
-  const metadata::ReplicaLog log = LogOf(follower, LastEpochOf(state));
-  const bool has_more = log.HasMoreThan(OwnLog(state));
-  metadata::ReplicaLog& heard = heard_[log.node];
-  if (heard != log) {
-    if (heard.node_epoch != log.node_epoch) waits_since_ = state.now;
-    heard = log;
+  const Heard news{LogOf(follower, LastEpochOf(state)), follower.comparison};
+  const Heard before = std::exchange(heard_[follower.node], news);
+  const bool has_more = CountedLogOf(news).HasMoreThan(CountedOwnLog(state));
+  if (before != news) {
+    if (before.log.node_epoch != news.log.node_epoch) waits_since_ = state.now;
     has_news_ = true;
-    is_challenged_ = is_challenged_ || (has_more && state.assignment.IsElectable(log.node));
+    is_challenged_ = is_challenged_ || (has_more && state.assignment.IsElectable(follower.node));
   }
   return has_more && AwaitsConfirmation(state);
+}
+
+metadata::ReplicaLog LogReporter::CountedOwnLog(const ReplicaState& state) const {
+  metadata::ReplicaLog log = OwnLog(state);
+  if (state.is_sure() || PLANTED_BUG("tails: the leader is always right")) return log;
+  for (const Heard& follower : std::views::values(heard_)) {
+    const auto& conflict = follower.comparison.conflict;
+    if (!conflict || conflict->is_confirmed_at_leader || conflict->batch.base >= log.end) continue;
+    const bool has_witness = std::ranges::any_of(
+        std::views::values(heard_),
+        [&](const Heard& each) { return each.comparison.agreed_end > conflict->batch.base; });
+    if (!has_witness) log = EndingBefore(conflict->batch, log);
+  }
+  return log;
+}
+
+metadata::ReplicaLog LogReporter::CountedLogOf(const Heard& follower) const {
+  const auto& conflict = follower.comparison.conflict;
+  if (!conflict || conflict->is_confirmed_at_follower ||
+      PLANTED_BUG("tails: the follower is always right")) {
+    return follower.log;
+  }
+  const auto holders = std::ranges::count_if(std::views::values(heard_), [&](const Heard& each) {
+    return each.comparison.conflict && each.comparison.conflict->batch == conflict->batch;
+  });
+  return holders > 1 ? follower.log : EndingBefore(conflict->batch, follower.log);
 }
 
 void LogReporter::Review(ReplicaState& state, const LogFaults& faults, const Followers& followers) {
@@ -107,10 +141,10 @@ void LogReporter::Review(ReplicaState& state, const LogFaults& faults, const Fol
 
 metadata::LogReport LogReporter::EndReport(const ReplicaState& state,
                                            const LogFaults& faults) const {
-  metadata::LogReport report{.leader = OwnLog(state), .awaits_confirmation = true};
-  for (const auto& [node, log] : heard_) report.followers.push_back(log);
+  metadata::LogReport report{.leader = CountedOwnLog(state), .awaits_confirmation = true};
+  for (const auto& [node, heard] : heard_) report.followers.push_back(CountedLogOf(heard));
   if (const auto& unverified = state.unverified_end; unverified && !unverified->is_sure) {
-    report.leader.may_lack_end = faults.may_lack_end;
+    report.leader.may_lack_end |= faults.may_lack_end;
     report.saved_high_watermark = unverified->saved_high_watermark;
     report.has_followed = unverified->has_followed;
   }

@@ -11,6 +11,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/metadata/log_report.h"
+#include "storage/replica/fingerprint.h"
 #include "storage/replica/follow_request.h"
 #include "storage/replica/followers.h"
 #include "storage/replica/replica_state.h"
@@ -44,13 +45,23 @@ class LogReporter {
   Instant NextDeadline(const ReplicaState& state) const;
 
  private:
+  struct Heard {
+    metadata::ReplicaLog log;
+    TailComparison comparison;
+    bool operator==(const Heard&) const = default;
+  };
+
+  // A log counts only up to its first batch that is in conflict, and that neither an identifier nor
+  // a third replica confirms.
+  metadata::ReplicaLog CountedOwnLog(const ReplicaState& state) const;
+  metadata::ReplicaLog CountedLogOf(const Heard& follower) const;
   metadata::LogReport EndReport(const ReplicaState& state, const LogFaults& faults) const;
   void Send(ReplicaState& state, metadata::LogReport report, Instant since, Duration period);
 
   Instant elected_at_;
   // Since the election, or since a follower was heard for the first time.
   Instant waits_since_;
-  std::map<NodeId, metadata::ReplicaLog> heard_;
+  std::map<NodeId, Heard> heard_;
   // The leader is sure, but an in-sync or eligible follower has more than it.
   bool is_challenged_ = false;
   // A follower has said something new since the last report.

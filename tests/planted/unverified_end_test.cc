@@ -3,6 +3,7 @@
 #include <gtest/gtest-spi.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -402,6 +403,64 @@ TEST(UnverifiedEnd, WaitsTenSecondsForASuccessorToAdoptItsLogStartOffset) {
     if (adopts) t.Hear(LogOf(kEligible, 1));
     if (!adopts) t.Wait(1);
     EXPECT_EQ(t.record.leader, kEligible);
+  }
+}
+
+// It has another batch than the leader at offset 18.
+FollowRequest Conflicting(FollowRequest request, Conflict confirmed = {}) {
+  confirmed.batch = {Offset(18), Offset(19), LeaderEpoch(3), 0xbad};
+  request.comparison = {.agreed_end = Offset(18), .conflict = confirmed};
+  return request;
+}
+
+FollowRequest Agreeing(FollowRequest request) {
+  request.comparison.agreed_end = std::min(request.offset, kEnd);
+  return request;
+}
+
+TEST(ConflictingTails, TheLeaderGivesWayToABatchWithAnIdentifierOrASecondHolder) {
+  RunAndFind({"tails: the leader is always right"}, [] {
+    for (const bool is_identified : {true, false}) {
+      Elected t;
+      t.LeaderAfter(Conflicting(LogOf(kEligible, 0), {.is_confirmed_at_follower = is_identified}),
+                    is_identified ? LogOf(kOther, -5) : Conflicting(LogOf(kOther, -1)));
+      EXPECT_EQ(t.record.leader, kEligible);
+      EXPECT_EQ(t.losses, "");
+    }
+  });
+}
+
+TEST(ConflictingTails, ALongerFollowerTruncatesABatchThatNothingConfirms) {
+  RunAndFind({"tails: the follower is always right"}, [] {
+    for (const bool is_identified : {true, false}) {
+      Elected t;
+      const FollowRequest request =
+          Conflicting(LogOf(kEligible, 3), {.is_confirmed_at_leader = is_identified});
+      t.LeaderAfter(request, is_identified ? LogOf(kOther, -5) : Agreeing(LogOf(kOther, 0)));
+      EXPECT_TRUE(t.replica.serves());
+      EXPECT_EQ(t.losses, "");
+      EXPECT_EQ(t.Follow(Conflicting(LogOf(kEligible, 0))),
+                FollowAnswer(Diverging{LeaderEpoch(3), Offset(18)}));
+    }
+  });
+}
+
+TEST(ConflictingTails, ATieIsReportedAsALoss) {
+  Elected t;
+  t.SetActive(kOther, false);
+  t.Hear(Conflicting(LogOf(kEligible, 0)));
+  EXPECT_TRUE(t.replica.serves());
+  EXPECT_EQ(t.losses, "18..");
+}
+
+TEST(ConflictingTails, WhatCompactionHidesIsFetchedAgainUnlessTheFollowerIsEligible) {
+  Elected t({.has_crashed = false});
+  for (const NodeId node : {kEligible, kOther}) {
+    FollowRequest request = LogOf(node, 0);
+    request.unconfirmed_from = Offset(15);
+    request.may_be_compacted = true;
+    const FollowAnswer truncation = Diverging{LeaderEpoch(3), Offset(15)};
+    EXPECT_EQ(t.Follow(request), node == kEligible ? Accepted() : truncation);
   }
 }
 

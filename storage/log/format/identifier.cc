@@ -97,7 +97,8 @@ void IdentifierCodec::Encode(const Identifier& identifier, uint64_t slot, std::s
   writer.Fixed(size);
   writer.Fixed(identifier.epoch.value());
   writer.Fixed(identifier.checksum);
-  writer.Fixed(ChecksumOf(std::string_view(*out).substr(out->size() - kFieldBytes), slot));
+  const uint32_t sum = ChecksumOf(std::string_view(*out).substr(out->size() - kFieldBytes), slot);
+  writer.Fixed(identifier.is_inferred ? ~sum : sum);
 }
 
 std::optional<Identifier> IdentifierCodec::Decode(std::string_view bytes, uint64_t slot) const {
@@ -114,9 +115,10 @@ std::optional<Identifier> IdentifierCodec::Decode(std::string_view bytes, uint64
   identifier.size = reader.Fixed<uint32_t>();
   identifier.epoch = LeaderEpoch(reader.Fixed<int32_t>());
   identifier.checksum = reader.Fixed<uint32_t>();
-  if (reader.Fixed<uint32_t>() != ChecksumOf(bytes.substr(0, kFieldBytes), slot)) {
-    return std::nullopt;
-  }
+  const uint32_t sum = ChecksumOf(bytes.substr(0, kFieldBytes), slot);
+  const auto stored_sum = reader.Fixed<uint32_t>();
+  identifier.is_inferred = stored_sum == ~sum;
+  if (stored_sum != sum && !identifier.is_inferred) return std::nullopt;
   if ((base & kMarkerBit) != 0) {
     const uint64_t bits = (uint64_t{end} << 32U) | identifier.size;
     identifier.outcome = {ProducerId(static_cast<int64_t>(bits & ~kCommitBit)),

@@ -41,6 +41,8 @@ struct Identifier {
   bool is_synced = false;
   // It is set for a marker, whose loss would otherwise change the meaning of intact records.
   std::optional<TransactionOutcome> outcome = std::nullopt;
+  // Recovery has made it from the batch itself, so it does not prove that this batch was written.
+  bool is_inferred = false;
 
   // `batch` begins with `header`. It matters only for a marker.
   static Identifier Of(const records::BatchHeader& header, uint64_t position,
@@ -63,7 +65,7 @@ uint64_t StoredSizeOf(std::string_view batches);
 
 // A slot's checksum also covers the partition, the segment and the slot's number. Bytes that were
 // written to the wrong place are therefore no identifier. A marker's end and size are always the
-// same, so its slot has the outcome in their place.
+// same, so its slot has the outcome in their place. An inferred identifier's checksum is inverted.
 class IdentifierCodec {
  public:
   static constexpr size_t kSlotBytes = 28;

@@ -29,7 +29,8 @@ LogState::LogState(host::Host its_host, std::string its_folder, LogOptions its_o
       transaction_indexes(recovered.transaction_indexes),
       may_have_gaps(recovered.may_have_gaps),
       has_lost_start(recovered.has_lost_start),
-      end_doubt(recovered.end_doubt) {
+      end_doubt(recovered.end_doubt),
+      unconfirmed_from(end_doubt == EndDoubt::kNone ? Offset::Max() : recovered.unconfirmed_from) {
   ends.start = recovered.start;
   ends.EndAt(recovered.end);
   for (const SegmentPointer& segment : segments.all()) {

@@ -64,6 +64,7 @@ struct LogState {
   bool may_have_gaps;
   const bool has_lost_start;
   EndDoubt end_doubt;
+  Offset unconfirmed_from;
   RecentBatches recent;
 
   // What is spawned holds its parts.

@@ -157,6 +157,7 @@ Answer<void> Store::AppendAsFollower(Bytes batches, LeaderEpoch epoch) {
   const WallTime now = log_.host.clock.WallNow();
   ExpireProducers();
   appender_.set_is_follower(true);
+  log_.unconfirmed_from = Offset::Max();
   if (next < log_.ends.end) appender_.BeginBelowStart(next);
   for (auto& [header, bytes] : *admitted) {
     appender_.Add(header, {bytes}, now);
@@ -308,6 +309,7 @@ void Store::Substitutes(Offset from, Offset to, Callback<void(Result<Bytes>)> do
 }
 
 void Store::ConfirmEnd() {
+  log_.unconfirmed_from = Offset::Max();
   // Otherwise the next crash would report the same loss again.
   if (std::exchange(log_.end_doubt, EndDoubt::kNone) != EndDoubt::kMayLack) return;
   log_.Spawn(recovery_point_.Refresh());

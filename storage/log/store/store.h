@@ -49,6 +49,7 @@ class Store {
   }
   bool may_have_gaps() const { return log_.may_have_gaps; }
   EndDoubt end_doubt() const { return log_.end_doubt; }
+  Offset unconfirmed_from() const { return log_.unconfirmed_from; }
   void ConfirmEnd();
   bool has_lost_start() const { return log_.has_lost_start; }
   std::vector<ClosedSegment> ClosedSegments() const { return log_.segments.Closed(); }

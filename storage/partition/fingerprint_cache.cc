@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/partition/fingerprint_cache.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "common/base/bytes.h"
+#include "common/base/error.h"
+#include "common/base/ids.h"
+#include "common/host/task.h"
+#include "common/records/batch.h"
+#include "storage/log/log.h"
+#include "storage/replica/fingerprint.h"
+
+namespace weir::partition {
+namespace {
+
+constexpr size_t kBatchesMax = 1024;
+// After a crash, thousands of partitions may read at once. A larger batch comes as its header.
+constexpr size_t kReadBytes = 16 << 10;
+
+bool IsCompacted(const records::BatchHeader& header) {
+  return header.count != header.end_offset() - header.base_offset || header.has_delete_horizon();
+}
+
+}  // namespace
+
+const FingerprintCache::Fingerprints* FingerprintCache::Find(log::Log* log, Offset from,
+                                                             Offset to) {
+  static const Fingerprints kNone;
+  if (from >= to) return &kNone;
+  std::shared_ptr<Range>& range = ranges_[{from, to}];
+  if (!range) range = std::make_shared<Range>();
+  if (!range->fingerprints && !std::exchange(range->is_being_read, true)) {
+    host::Spawn(Read(range, log, from, std::min(to, log->written())));
+  }
+  return range->fingerprints ? &*range->fingerprints : nullptr;
+}
+
+host::Task<void> FingerprintCache::Read(std::weak_ptr<Range> range, log::Log* log, Offset from,
+                                        Offset to) {
+  std::deque<replica::Fingerprint> last;
+  while (std::max(from, log->start()) < to) {
+    const auto read = co_await host::Await<Result<Bytes>>([&](auto done) {
+      log->ReadWithin(std::max(from, log->start()), to, kReadBytes, std::move(done));
+    });
+    if (range.expired()) co_return;
+    if (!read && read.error().kind != Error::Kind::kCorrupt) {
+      range.lock()->is_being_read = false;
+      co_return;
+    }
+    if (!read || read->empty()) break;
+    std::string_view rest = read->view();
+    while (const auto header = records::ParseHeader(rest)) {
+      rest.remove_prefix(std::min(header->size(), rest.size()));
+      from = header->end_offset();
+      if (IsCompacted(*header)) continue;
+      last.push_back({header->base_offset, from, header->leader_epoch, header->checksum});
+      if (last.size() > kBatchesMax) last.pop_front();
+    }
+  }
+  range.lock()->fingerprints.emplace(last.begin(), last.end());
+}
+
+}  // namespace weir::partition
