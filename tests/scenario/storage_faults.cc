@@ -20,6 +20,7 @@ namespace {
 
 constexpr int kFilesMax = 3;
 constexpr double kLostDirectoryShare = 0.1;
+constexpr double kForeignBatchShare = 0.3;
 // So many bytes around a corruption tell it from whatever is written there later.
 constexpr size_t kMarginBytes = 64;
 
@@ -39,17 +40,26 @@ Offset OffsetAfter(std::string_view segment, size_t position, Offset end) {
   return end;
 }
 
-// The earlier version of a file can have unsynced writes that the power failure has zeroed.
-bool OnlyUndoesTear(const sim::Corruption& corruption) {
-  return corruption.kind == sim::CorruptionKind::kLostWrite &&
-         std::ranges::equal(corruption.before, corruption.after,
-                            [](char before, char after) { return before == after || before == 0; });
-}
-
 // A short or missing segment has none. The comparison of replicas finds what it lacks.
 bool HasWrongBytes(const sim::Corruption& corruption) {
   return sim::IsSegment(corruption.path) && !corruption.after.empty() &&
-         corruption.before.size() == corruption.after.size() && !OnlyUndoesTear(corruption);
+         corruption.before.size() == corruption.after.size();
+}
+
+std::vector<records::BatchRun::Batch> IntactFrontOf(std::string segment) {
+  std::vector<records::BatchRun::Batch> batches;
+  records::BatchRun run(Bytes::FromString(std::move(segment)));
+  for (auto batch = run.Next(); batch && *batch; batch = run.Next()) batches.push_back(**batch);
+  return batches;
+}
+
+// It has the same offsets, leader epoch and size.
+std::string LookalikeOf(const records::BatchRun::Batch& batch) {
+  const records::BatchHeader& header = batch.header;
+  return records::RestampedFront(batch.bytes.view(), header.attributes,
+                                 {header.max_timestamp.ms + 1})
+             .ToString() +
+         batch.bytes.Slice(records::kHeaderBytes).ToString();
 }
 
 std::string SegmentsIn(sim::Process& process, const std::string& directory) {
@@ -68,7 +78,7 @@ std::string SegmentsIn(sim::Process& process, const std::string& directory) {
 void StorageFaults::Remember(const std::string& node) {
   sim::Process& process = cluster_.world().process(node);
   for (size_t disk = 0; disk < process.disk_count(); ++disk) {
-    earlier_.insert_or_assign({node, disk}, process.disk(disk).Copy());
+    earlier_.insert_or_assign({node, disk}, process.disk(disk).Copy(sim::Layer::kStable));
   }
 }
 
@@ -79,6 +89,7 @@ void StorageFaults::CorruptCrashed(const std::string& node, sim::Chance& chance)
   if (known == nullptr) return;
   sim::Process& process = cluster_.world().process(node);
   const size_t disk = chance.Below(process.disk_count());
+  if (chance.Happens(kForeignBatchShare)) MisdirectBatches(*known, disk, chance.Coin());
   sim::FileTree files = process.disk(disk).Copy();
   for (int64_t left = chance.Between(1, kFilesMax); left > 0; --left) {
     const auto corruption =
@@ -97,6 +108,48 @@ void StorageFaults::CorruptCrashed(const std::string& node, sim::Chance& chance)
   Note(id, disk, {.kind = sim::CorruptionKind::kMissingFile, .path = directory + "/"},
        known->epoch);
   process.disk(disk).PutBack(files);
+}
+
+void StorageFaults::MisdirectBatches(const metadata::Node& node, size_t number, bool is_behind) {
+  sim::SimDisk& disk = cluster_.world().process(cluster_.NodeName(node.id.value())).disk(number);
+  const sim::FileTree files = disk.Copy();
+  std::map<std::string, std::string> last_segments;
+  for (const std::string& path : Targets(node.id, files.Files())) {
+    if (sim::IsSegment(path)) last_segments[path.substr(0, path.rfind('/'))] = path;
+  }
+  for (const auto& [directory, path] : last_segments) {
+    const auto corruption = ForeignBatchIn(node.id, path, disk.Contents(path), is_behind);
+    if (!corruption) continue;
+    files.Find(path)->content.Write(0, corruption->after);
+    Note(node.id, number, *corruption, node.epoch);
+  }
+  disk.PutBack(files);
+}
+
+// Only where the right batch is committed do other replicas have something to compare with.
+std::optional<sim::Corruption> StorageFaults::ForeignBatchIn(NodeId node, const std::string& path,
+                                                             std::string segment, bool is_behind) {
+  const auto own = IntactFrontOf(segment);
+  if (own.empty() || !segment.ends_with(own.back().bytes.view())) return std::nullopt;
+  const records::BatchHeader last = own.back().header;
+  if (!is_behind) segment.resize(segment.size() - last.size());
+  const PartitionId id = PartitionsOf(node, path).front();
+  for (const std::string& name : cluster_.node_names()) {
+    const storage::StorageNode* other = cluster_.node(name);
+    const partition::Partition* replica = other == nullptr ? nullptr : other->Find(id);
+    if (replica == nullptr || !replica->leads()) continue;
+    const std::string directory = path.substr(0, path.rfind('/') + 1);
+    for (const auto& batch : IntactFrontOf(SegmentsIn(cluster_.world().process(name), directory))) {
+      const records::BatchHeader& header = batch.header;
+      if (header.base_offset == (is_behind ? last.end_offset() : last.base_offset) &&
+          header.leader_epoch == last.leader_epoch &&
+          header.end_offset() <= replica->high_watermark() && (is_behind || header == last)) {
+        return sim::Corruption{sim::CorruptionKind::kMisdirectedWrite, path,
+                               segment + batch.bytes.ToString(), segment + LookalikeOf(batch)};
+      }
+    }
+  }
+  return std::nullopt;
 }
 
 void StorageFaults::CorruptRunning(const std::string& node, sim::Chance& chance) {

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,10 +32,11 @@ class StorageFaults {
   StorageFaults(cluster::Cluster& cluster, std::function<void(const std::string&)> tell)
       : cluster_(cluster), tell_(std::move(tell)) {}
 
-  // What the node writes from now on counts as its last writes, which may be lost.
+  // What reaches the node's disk from now on counts as its last writes, which may be lost.
   void Remember(const std::string& node);
-  // Up to three files of a node that is down, and sometimes a partition's whole directory. The rest
-  // of its page cache reaches the disk first, because corruption would stay hidden behind it.
+  // Up to three files of a node that is down, and sometimes a partition's whole directory or its
+  // last batch. The rest of its page cache reaches the disk first, because corruption would stay
+  // hidden behind it.
   void CorruptCrashed(const std::string& node, sim::Chance& chance);
   // One segment of a node that may be running.
   void CorruptRunning(const std::string& node, sim::Chance& chance);
@@ -55,6 +57,10 @@ class StorageFaults {
     std::vector<CorruptSegment> segments;
   };
 
+  // Puts a batch that looks like the right one behind each log, or in the place of its last one.
+  void MisdirectBatches(const metadata::Node& node, size_t number, bool is_behind);
+  std::optional<sim::Corruption> ForeignBatchIn(NodeId node, const std::string& path,
+                                                std::string segment, bool is_behind);
   bool MayCorrupt(const PartitionId& id, NodeId node) const;
   std::vector<PartitionId> PartitionsOf(NodeId node, const std::string& path) const;
   std::vector<std::string> Targets(NodeId node, std::vector<std::string> paths) const;

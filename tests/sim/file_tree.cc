@@ -134,9 +134,9 @@ void Content::Flip(uint64_t offset) {
   if (offset < stable_.size()) stable_[offset] = now_[offset];
 }
 
-Content Content::Copy() const {
+Content Content::Copy(Layer layer) const {
   Content copy;
-  copy.now_ = copy.stable_ = now_;
+  copy.now_ = copy.stable_ = layer == Layer::kStable ? stable_ : now_;
   return copy;
 }
 
@@ -288,18 +288,18 @@ void FileTree::Crash(Chance& chance) {
   for (const auto& node : nodes) node->content.Crash(chance);
 }
 
-std::shared_ptr<Node> FileTree::CopyOf(const Node& node) {
+std::shared_ptr<Node> FileTree::CopyOf(const Node& node, Layer layer) {
   auto copy = std::make_shared<Node>();
   copy->is_folder = node.is_folder;
-  copy->content = node.content.Copy();
-  for (const auto& [name, child] : node.names) copy->names[name] = CopyOf(*child);
+  copy->content = node.content.Copy(layer);
+  for (const auto& [name, child] : node.names) copy->names[name] = CopyOf(*child, layer);
   copy->stable_names = copy->names;
   return copy;
 }
 
-FileTree FileTree::Copy() const {
+FileTree FileTree::Copy(Layer layer) const {
   FileTree copy;
-  copy.root_ = CopyOf(*root_);
+  copy.root_ = CopyOf(*root_, layer);
   return copy;
 }
 

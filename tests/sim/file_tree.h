@@ -18,6 +18,9 @@
 
 namespace weir::sim {
 
+// A file as it is now, or as stable storage has it.
+enum class Layer : uint8_t { kPageCache, kStable };
+
 // A file's content.
 class Content {
  public:
@@ -38,8 +41,8 @@ class Content {
   void Crash(Chance& chance);
   // Damages what is stored.
   void Flip(uint64_t offset);
-  // What is there now, all of it stored.
-  Content Copy() const;
+  // All of the copy is stored.
+  Content Copy(Layer layer = Layer::kPageCache) const;
 
  private:
   struct Change {
@@ -84,8 +87,8 @@ class FileTree {
   void SyncFolder(const Node& folder, uint64_t mark);
   void Crash(Chance& chance);
 
-  // All of it as it is now, in files and folders of its own that are on stable storage.
-  FileTree Copy() const;
+  // All files that there are now, in files and folders of its own that are on stable storage.
+  FileTree Copy(Layer layer = Layer::kPageCache) const;
 
   // Paths of all files, sorted.
   std::vector<std::string> Files() const;
@@ -107,7 +110,7 @@ class FileTree {
     std::shared_ptr<Node> folder;
     std::string name;
   };
-  static std::shared_ptr<Node> CopyOf(const Node& node);
+  static std::shared_ptr<Node> CopyOf(const Node& node, Layer layer);
 
   Result<Place> PlaceOf(const std::string& path) const;
   void Do(std::vector<NameChange> names);

@@ -77,7 +77,7 @@ class SimDisk {
   void Wipe() { tree_ = FileTree(); }
   // All that is there, as a file system's snapshot has it; and back to what such a copy has,
   // between two lives as well.
-  FileTree Copy() const { return tree_.Copy(); }
+  FileTree Copy(Layer layer = Layer::kPageCache) const { return tree_.Copy(layer); }
   void PutBack(const FileTree& copy) { tree_ = copy.Copy(); }
 
   // For Process: the disk as one life sees it; what to do when that life ends, and when the power
