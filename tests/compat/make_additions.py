@@ -172,11 +172,29 @@ def suspected_loss(stage: Stage) -> Cluster:
     return cluster
 
 
+def unconfirmed_batches(stage: Stage) -> Cluster:
+    """Node 1 has inferred the identifiers of a log, and its journal has those of large batches."""
+    cluster = Cluster(stage, 1)
+    cluster.create("cached", "1", "--config=weir.durability=cache")
+    cluster.create("large", "1")
+    cluster.create("small", "1")
+    cluster.write("cached", 3)
+    cluster.kill("node-1")
+    cluster.weir("dev", "restart", "node-1")
+    eventually(lambda: cluster.weir("consume", "cached"))
+    cluster.write("large", 2, "x" * 150_000)
+    # This frame of the journal takes their identifiers along.
+    cluster.write("small", 1)
+    cluster.kill("controller-1", "node-1")
+    return cluster
+
+
 SCENARIOS = {
     "corrupt-tail": corrupt_tail,
     "evicted-producers": evicted_producers,
     "dead-letter-plan": dead_letter_plan,
     "suspected-loss": suspected_loss,
+    "unconfirmed-batches": unconfirmed_batches,
 }
 
 

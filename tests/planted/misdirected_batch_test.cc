@@ -16,6 +16,7 @@
 #include "common/base/planted_bug.h"
 #include "common/records/batch.h"
 #include "storage/partition/cluster_fixture.h"
+#include "storage/partition/partition.h"
 #include "tests/sim/file_tree.h"
 #include "tests/sim/sim_disk.h"
 
