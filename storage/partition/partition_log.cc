@@ -17,6 +17,7 @@
 #include "storage/partition/words.h"
 #include "storage/replica/assignment.h"
 #include "storage/replica/effects.h"
+#include "storage/replica/positions.h"
 
 namespace weir::partition {
 namespace {
@@ -61,7 +62,10 @@ void Partition::Opened(Result<std::unique_ptr<log::Log>> opened) {
   } else {
     replica_.log = std::move(*opened);
     if (!replica_.rules) {
-      replica_.rules.emplace(replica_.self, config_, replica_.positions(), replica_.Now(),
+      // The saved high watermark holds only for the confirmed batches, so the others come second.
+      replica::Positions confirmed = replica_.positions();
+      confirmed.end = confirmed.written = confirmed.durable = replica_.unconfirmed_from();
+      replica_.rules.emplace(replica_.self, config_, confirmed, replica_.Now(),
                              known_high_watermark_, log()->is_end_unverified());
     }
     replica_.LocalMoved();

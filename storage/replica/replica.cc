@@ -243,7 +243,7 @@ bool Replica::serves() const {
 
 Offset Replica::high_watermark_to_save() const {
   const Offset saved = is_sure() ? Offset(0) : state_.unverified_end->saved_high_watermark;
-  return saved > state_.positions.end ? saved : state_.high_watermark;
+  return std::max(saved, state_.high_watermark);
 }
 
 bool Replica::is_cutting() const {

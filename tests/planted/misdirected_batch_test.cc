@@ -112,6 +112,20 @@ TEST(MisdirectedBatch, IsStillComparedAfterAnotherCrash) {
   });
 }
 
+TEST(MisdirectedBatch, DoesNotCountAsCommittedBeforeTheComparison) {
+  ExpectHeals({}, [](Misdirection& t) {
+    t.cluster.Kill(3);
+    t.Misdirect(3, 2);
+    t.cluster.known_high_watermark = Offset(3);
+    t.cluster.process(1).Pause();
+    t.cluster.Start(3);
+    t.cluster.world().RunFor(std::chrono::seconds(1));
+    EXPECT_LE(t.cluster.node(3).partition.high_watermark(), Offset(2));
+    EXPECT_EQ(t.cluster.node(3).partition.high_watermark_to_save(), Offset(3));
+    t.cluster.process(1).Resume();
+  });
+}
+
 TEST(MisdirectedBatch, OfAnElectedLeaderIsOutvoted) {
   ExpectHeals({"tails: the leader is always right"}, [](Misdirection& t) {
     t.KillAll();
