@@ -31,10 +31,6 @@ std::optional<Feeds::Wanted> Feeds::CompareTail(replica::FollowRequest& request)
       !PLANTED_BUG("tails: the leader does not ask")) {
     return Wanted{unconfirmed, log->end()};
   }
-  // The follower's copy may be all that can repair a corrupt batch.
-  request.may_be_compacted =
-      request.unconfirmed_from < std::min(request.offset, replica_.clean_end) &&
-      log->may_have_gaps() && log->damages().empty();
   const auto& theirs = request.fingerprints;
   if (theirs.empty()) return std::nullopt;
   const auto* ours = replica_.fingerprints.Find(log, theirs.front().base, theirs.back().end);

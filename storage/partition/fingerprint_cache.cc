@@ -13,6 +13,7 @@
 #include "common/base/ids.h"
 #include "common/host/task.h"
 #include "common/records/batch.h"
+#include "storage/log/damage.h"
 #include "storage/log/log.h"
 #include "storage/replica/fingerprint.h"
 
@@ -49,11 +50,16 @@ host::Task<void> FingerprintCache::Read(std::weak_ptr<Range> range, log::Log* lo
       log->ReadWithin(std::max(from, log->start()), to, kReadBytes, std::move(done));
     });
     if (range.expired()) co_return;
-    if (!read && read.error().kind != Error::Kind::kCorrupt) {
+    if (!read) {
+      const auto corrupt = std::ranges::upper_bound(log->damages(), from, {}, &log::Damage::to);
+      if (read.error().kind == Error::Kind::kCorrupt) {
+        from = corrupt == log->damages().end() ? to : corrupt->to;
+        continue;
+      }
       range.lock()->is_being_read = false;
       co_return;
     }
-    if (!read || read->empty()) break;
+    if (read->empty()) break;
     std::string_view rest = read->view();
     while (const auto header = records::ParseHeader(rest)) {
       rest.remove_prefix(std::min(header->size(), rest.size()));

@@ -35,10 +35,8 @@ struct FollowRequest {
   Offset unconfirmed_from = Offset::Max();
   Offset described_from{0};
   std::vector<Fingerprint> fingerprints = {};
-  // The leader's driver adds how those compare with its log, and whether compaction may have
-  // changed the batches that would confirm them.
+  // The leader's driver adds how those compare with its log.
   TailComparison comparison = {};
-  bool may_be_compacted = false;
 };
 
 // What a follower says when it stops following. Neither holds for a stream that breaks.

@@ -55,19 +55,6 @@ std::optional<Diverging> WhereDiverging(const ReplicaState& state, const LeaderE
   return std::nullopt;
 }
 
-// Where the follower has another batch in the same leader epoch. If compaction hides that, it
-// fetches its unconfirmed batches again, unless an election may rely on them meanwhile.
-std::optional<Diverging> WhereConflicting(const ReplicaState& state, const FollowRequest& request) {
-  if (const auto& conflict = request.comparison.conflict) {
-    return Diverging{conflict->batch.epoch, conflict->batch.base};
-  }
-  const Assignment& record = state.assignment;
-  const bool is_relied_on = record.IsElectable(request.node) ||
-                            state.pending_isr.MaximalIsr(record.isr).contains(request.node);
-  if (!request.may_be_compacted || is_relied_on) return std::nullopt;
-  return Diverging{request.last_epoch, request.unconfirmed_from};
-}
-
 }  // namespace
 
 void Leading::Apply(ReplicaState& state) {
@@ -166,7 +153,9 @@ FollowAnswer Leading::FollowerFollows(ReplicaState& state, const FollowRequest& 
   }
   if (request.offset < state.positions.start) return Refused{ErrorCode::kOffsetOutOfRange};
   if (auto diverging = WhereDiverging(state, epochs, request)) return *diverging;
-  if (auto conflicting = WhereConflicting(state, request)) return *conflicting;
+  if (const auto& conflict = request.comparison.conflict) {
+    return Diverging{conflict->batch.epoch, conflict->batch.base};
+  }
   restarts_.erase(request.node);
   followers_.Follows(state, request, CommittedEnd(state));
   Review(state);

@@ -23,6 +23,8 @@
 namespace weir::partition {
 namespace {
 
+constexpr char kSegment[] = "partition/00000000000000000000.log";
+
 class Misdirection {
  public:
   Misdirection(uint64_t seed, bool flush) : cluster({.seed = seed, .flush = flush}) {
@@ -40,7 +42,7 @@ class Misdirection {
     records::Stamp(batch.data(), Offset(offset), LeaderEpoch(0));
     sim::SimDisk& disk = cluster.process(node).disk();
     const sim::FileTree files = disk.Copy();
-    files.Find("partition/00000000000000000000.log")->content.Write(offset * batch.size(), batch);
+    files.Find(kSegment)->content.Write(offset * batch.size(), batch);
     disk.PutBack(files);
   }
   // Node 1 is the last in the ISR, so it is elected first.
@@ -96,6 +98,17 @@ TEST(MisdirectedBatch, WithinAFollowersLogGivesWayToTheLeaders) {
     t.cluster.Kill(3);
     t.Misdirect(3, 1);
     t.cluster.Start(3);
+  });
+}
+
+TEST(MisdirectedBatch, IsFoundBehindACorruptBatchOfTheLeader) {
+  ExpectHeals({}, [](Misdirection& t) {
+    t.cluster.Kill(3);
+    t.Misdirect(3, 2);
+    t.cluster.process(1).disk().CorruptByte(kSegment,
+                                            2 * PartitionCluster::BatchOf("X").size() - 2);
+    t.cluster.Start(3);
+    t.cluster.world().RunFor(std::chrono::seconds(3));
   });
 }
 

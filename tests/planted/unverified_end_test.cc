@@ -453,17 +453,6 @@ TEST(ConflictingTails, ATieIsReportedAsALoss) {
   EXPECT_EQ(t.losses, "18..");
 }
 
-TEST(ConflictingTails, WhatCompactionHidesIsFetchedAgainUnlessTheFollowerIsEligible) {
-  Elected t({.has_crashed = false});
-  for (const NodeId node : {kEligible, kOther}) {
-    FollowRequest request = LogOf(node, 0);
-    request.unconfirmed_from = Offset(15);
-    request.may_be_compacted = true;
-    const FollowAnswer truncation = Diverging{LeaderEpoch(3), Offset(15)};
-    EXPECT_EQ(t.Follow(request), node == kEligible ? Accepted() : truncation);
-  }
-}
-
 TEST(UnverifiedEnd, OnlyTheVerdictOnTheLatestFactsConfirms) {
   RunAndFind({"unsure: any verdict counts", "unsure: a late follower is overlooked"}, [] {
     Elected t;
