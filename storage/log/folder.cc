@@ -12,6 +12,7 @@
 #include "storage/log/format/identifier.h"
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/segment.h"
+#include "storage/log/snapshot_files.h"
 
 namespace weir::log {
 namespace {
@@ -68,6 +69,10 @@ void Tidying::Sort(const std::vector<std::string>& names) {
     found_.has_saved_journal |= name == kSavedJournalName;
     found_.has_gaps_marker |= name == kOffsetGapsName;
     found_.has_corrupt_tail_marker |= name == kCorruptTailName;
+    if (name.starts_with(kSnapshotCopyPrefix)) {
+      const auto original = FileName::Parse(name.substr(kSnapshotCopyPrefix.size()));
+      if (original) found_.snapshots.insert(original->offset);
+    }
     auto parsed = FileName::Parse(name);
     if (!parsed) continue;
     names_.push_back(*parsed);

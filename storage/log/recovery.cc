@@ -12,6 +12,7 @@
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/segment_versions.h"
+#include "storage/log/snapshot_files.h"
 
 namespace weir::log {
 namespace {
@@ -219,13 +220,8 @@ host::Task<Result<void>> Recovery::LoadProducers() {
   for (auto at = folder_.snapshots.upper_bound(most); at != folder_.snapshots.begin();) {
     const Offset end = *--at;
     if (end > most) continue;
-    auto bytes = co_await ReadWholeFile(disk_, folder_.Path(SnapshotName(end)));
-    if (!bytes) co_return std::unexpected(bytes.error());
-    auto producers = DecodeProducerSnapshot(bytes->view(), end, SaltOf(folder_.path, end));
-    if (!producers) {
-      LOG(WARNING) << folder_.Path(SnapshotName(end)) << " is damaged; taking an older one";
-      continue;
-    }
+    CO_ASSIGN_OR_RETURN(auto producers, co_await ReadSnapshot(&disk_, folder_.path, end));
+    if (!producers) continue;
     auto lost =
         co_await found_.transaction_indexes.Load(ListedSegments(), producers->indexed_from, end);
     if (!lost) co_return std::unexpected(lost.error());
@@ -426,8 +422,7 @@ host::Task<Result<void>> Recovery::RemoveSegment(Offset base) {
 host::Task<Result<void>> Recovery::DropSnapshotsAbove(Offset end) {
   while (!folder_.snapshots.empty() && *folder_.snapshots.rbegin() > end) {
     auto at = std::prev(folder_.snapshots.end());
-    auto removed = co_await RemovePath(disk_, folder_.Path(SnapshotName(*at)));
-    if (!removed) co_return removed;
+    CO_RETURN_IF_ERROR(co_await RemoveSnapshot(&disk_, folder_.path, *at));
     folder_.snapshots.erase(at);
   }
   co_return Result<void>();

@@ -28,6 +28,7 @@
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/log.h"
 #include "storage/log/log_fixture.h"
+#include "storage/log/producers.h"
 
 namespace weir::log {
 namespace {
@@ -718,6 +719,30 @@ TEST(CorruptMarker, KeepsItsOutcomeIfItHasBypassedTheJournal) {
     const auto restored = records::MarkerIn(HeaderOf(substitute.view()),
                                             substitute.view().substr(records::kHeaderBytes));
     EXPECT_TRUE(restored && restored->commits) << seed;
+  }
+}
+
+TEST(CorruptSnapshot, CostsNoProducerWhoseBatchesAreGone) {
+  records::BatchBuilder builder;
+  builder.Add({1}, std::nullopt, "value");
+  builder.SetProducer(ProducerId(1), ProducerEpoch(0), 0);
+  Producers inherited;
+  inherited.Apply(HeaderOf(Stamped(builder.Build(), 7, 1)));
+  for (const bool is_missing : {false, true}) {
+    Replica t(EvenHistory(1));
+    t.Open();
+    ASSERT_TRUE(t.Wait<Result<void>>(
+        [&](auto done) { t.log->Restart(Offset(8), inherited, std::move(done)); }));
+    t.StopBy(Stop::kPowerFailure);
+    const std::string path = PathOf(SnapshotName(Offset(8)));
+    is_missing ? t.Remove(path) : t.Put(path, "corrupt");
+    t.Open();
+    EXPECT_TRUE(t.log->producers().by_id().contains(ProducerId(1)));
+    ASSERT_TRUE(
+        t.Wait<Result<void>>([&](auto done) { t.log->Restart(Offset(8), std::move(done)); }));
+    t.StopBy(Stop::kPowerFailure);
+    t.Open();
+    EXPECT_TRUE(t.log->producers().empty());
   }
 }
 

@@ -10,6 +10,7 @@
 #include "common/base/planted_bug.h"
 #include "storage/log/format/partition_metadata.h"
 #include "storage/log/producer_snapshot.h"
+#include "storage/log/snapshot_files.h"
 
 namespace weir::log {
 namespace {
@@ -218,11 +219,14 @@ host::Task<Result<void>> RecoveryPoint::WriteFolds(Offset end, Folds folds) {
       EncodeProducerSnapshot(folds.producers, folds.transactions, log_.transaction_indexes.from(),
                              SaltOf(log_.folder, end));
   const bool is_only_copy = OutlivesBatches(log_, folds.producers, end);
-  auto wrote = co_await WriteWholeFile(log_.host.disk, path, std::move(snapshot),
+  auto wrote = co_await WriteWholeFile(log_.host.disk, path, snapshot,
                                        is_only_copy ? Durability::kSynced : Durability::kCached);
+  if (wrote && is_only_copy) {
+    wrote = co_await WriteSnapshotCopy(&log_.host.disk, log_.folder, end, std::move(snapshot));
+  }
   if (!wrote && !snapshots_.contains(end)) {
     // Nobody would find what is there of it, and it takes room.
-    auto removed = co_await RemovePath(log_.host.disk, path);
+    auto removed = co_await RemoveSnapshot(&log_.host.disk, log_.folder, end);
     co_return removed ? wrote : removed;
   }
   if (!wrote) co_return wrote;
@@ -328,7 +332,7 @@ host::Task<Result<void>> RecoveryPoint::DropSnapshots(Offset from, Offset to) {
     auto at = snapshots_.lower_bound(from);
     if (at == snapshots_.end() || *at >= to) co_return Result<void>();
     Offset snapshot = *at;
-    auto removed = co_await RemovePath(log_.host.disk, log_.Path(SnapshotName(snapshot)));
+    auto removed = co_await RemoveSnapshot(&log_.host.disk, log_.folder, snapshot);
     if (!removed) co_return removed;
     snapshots_.erase(snapshot);
   }
@@ -347,10 +351,10 @@ host::Task<Result<void>> RecoveryPoint::IndexAllInSnapshots() {
     snapshot.transactions.AssumeAny();
     const std::string fresh =
         log_.Path(FileName{end, FileKind::kProducers, FileStage::kCleaned}.ToString());
-    done = co_await WriteWholeFile(disk, fresh,
-                                   EncodeProducerSnapshot(snapshot.producers, snapshot.transactions,
-                                                          Offset(0), SaltOf(log_.folder, end)),
-                                   Durability::kSynced);
+    const std::string encoded = EncodeProducerSnapshot(snapshot.producers, snapshot.transactions,
+                                                       Offset(0), SaltOf(log_.folder, end));
+    done = co_await WriteWholeFile(disk, fresh, encoded, Durability::kSynced);
+    if (done) done = co_await WriteSnapshotCopy(&disk, log_.folder, end, encoded);
     if (done) done = co_await RenamePath(disk, fresh, log_.Path(SnapshotName(end)));
   }
   co_return done;
@@ -367,13 +371,8 @@ host::Task<Result<void>> RecoveryPoint::DropSnapshotsBefore(Offset first) {
 host::Task<Result<std::pair<ProducerSnapshot, Offset>>> RecoveryPoint::SnapshotBefore(Offset cut) {
   for (auto at = snapshots_.upper_bound(cut); at != snapshots_.begin();) {
     const Offset snapshot = *--at;
-    auto bytes = co_await ReadWholeFile(log_.host.disk, log_.Path(SnapshotName(snapshot)));
-    if (!bytes && bytes.error().kind != Error::Kind::kNotFound) {
-      co_return std::unexpected(bytes.error());
-    }
-    auto decoded =
-        bytes ? DecodeProducerSnapshot(bytes->view(), snapshot, SaltOf(log_.folder, snapshot))
-              : std::nullopt;
+    CO_ASSIGN_OR_RETURN(auto decoded,
+                        co_await ReadSnapshot(&log_.host.disk, log_.folder, snapshot));
     if (decoded) co_return std::pair(std::move(*decoded), snapshot);
   }
   co_return std::pair(ProducerSnapshot(), Offset());
