@@ -84,6 +84,15 @@ ADDITIONS = {
         Evidence("killed", "node-*/page-cache", rb"^\d+$"),
         Evidence("stopped", "node-*/logs-closed", rb"^\d+$"),
     ],
+    26: [
+        Evidence("stopped", PARTITION + "weir-copy-*.snapshot", b"."),
+        # An identifier record of offset 1 with a length of about 150,000, and then its checksum.
+        Evidence(
+            "unconfirmed-batches",
+            "node-1/journal",
+            rb"\x03.{16}\x00{11}\x01\x00{7}\x02.{4}\x00\x02\x4a.(?!\x00{4})",
+        ),
+    ],
 }
 
 

@@ -40,8 +40,8 @@ std::string Upgraded(const Step& recorded, const std::string& level) {
 // Each format version that a main has written has a folder.
 const std::vector<std::string>& Versions() {
   static const std::vector<std::string> versions = {
-      "v1",  "v2",  "v3",  "v4",  "v5",  "v6",  "v7",  "v8",  "v9",  "v10", "v11", "v12",
-      "v13", "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22", "v23", "v24", "v25"};
+      "v1",  "v2",  "v3",  "v4",  "v5",  "v6",  "v7",  "v8",  "v9",  "v10", "v11", "v12", "v13",
+      "v14", "v15", "v16", "v17", "v18", "v19", "v20", "v21", "v22", "v23", "v24", "v25", "v26"};
   return versions;
 }
 
@@ -413,6 +413,13 @@ TEST_F(Addition, ASuspectedLossStaysUntilItIsAccepted) {
   ExpectEventually(cluster, "weir cluster health | grep 'offsets 3 and above'");
   ExpectEventually(cluster, "weir partition accept-loss orders/0 --yes");
   ExpectOpensWhole(cluster, "v24", "suspected-loss.jsonl", false);
+}
+
+TEST_F(Addition, BatchesWithInferredOrJournaledIdentifiersAreServed) {
+  OldCluster cluster(PathOf("v26", "unconfirmed-batches.tar.xz"));
+  std::string said;
+  ASSERT_TRUE(cluster.Start(&said)) << said;
+  ExpectOpensWhole(cluster, "v26", "unconfirmed-batches.jsonl", false);
 }
 
 // //tests/api:wire_test looks for the lines of the protocols.
