@@ -243,9 +243,10 @@ void TailRecovery::CheckContinuity(ScannedBatch& batch) const {
   if (!batch.is_intact() || batch.is_identified) return;
   if (PLANTED_BUG("log: offset and epoch are believed")) return;
   Identifier& found = batch.identifier;
-  if (found.base == recovery_.log_end && found.epoch == recovery_.epoch) return;
-  const bool is_possible = (found.base == recovery_.log_end || recovery_.may_have_gaps) &&
-                           found.epoch >= recovery_.epoch;
+  const bool adjoins =
+      found.base == recovery_.log_end && (recovery_.may_have_gaps || !IsCompacted(batch.header));
+  if (adjoins && found.epoch == recovery_.epoch) return;
+  const bool is_possible = (adjoins || recovery_.may_have_gaps) && found.epoch >= recovery_.epoch;
   const bool was_never_synced =
       is_last() && identified_.looks_complete && found.position >= identified_.position;
   const bool is_best_copy = recovery_.is_foreign || !recovery_.options->has_other_replicas ||

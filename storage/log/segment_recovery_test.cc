@@ -675,6 +675,24 @@ TEST(MisdirectedBatch, IsNoticedIfTheRightOneHasBypassedTheJournal) {
   EXPECT_EQ(t.Reads(), ".x.");
 }
 
+// Replicas could not compare it.
+TEST(MisdirectedBatch, IsDroppedIfItIsCompactedAndTheLogNeverWas) {
+  records::BatchBuilder builder;
+  builder.Add({1}, std::nullopt, "value");
+  const std::string whole = Stamped(builder.Build(), 2, 2);
+  constexpr int16_t kDeleteHorizonBit = 0x40;
+  const std::string compacted = records::RestampedFront(whole, kDeleteHorizonBit, {1}).ToString() +
+                                whole.substr(records::kHeaderBytes);
+  for (const bool is_own : {false, true}) {
+    Replica t(EvenHistory(2));
+    if (is_own) t.history.push_back(compacted);
+    t.FillAndStop(Stop::kPowerFailure);
+    if (!is_own) t.Edit(t.PlaceOf(1).path, [&](std::string& bytes) { bytes += compacted; });
+    t.Open();
+    EXPECT_EQ(t.Reads(), t.intact());
+  }
+}
+
 TEST(MisdirectedBatch, StaysUnconfirmedThroughRestartsUntilTheEndIsConfirmed) {
   Replica t(SizedHistory("sLs"), {}, Flush::kJournal);
   t.FillAndStop(Stop::kKill);

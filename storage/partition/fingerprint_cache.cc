@@ -14,6 +14,7 @@
 #include "common/host/task.h"
 #include "common/records/batch.h"
 #include "storage/log/damage.h"
+#include "storage/log/format/recovery_table.h"
 #include "storage/log/log.h"
 #include "storage/replica/fingerprint.h"
 
@@ -23,10 +24,6 @@ namespace {
 constexpr size_t kBatchesMax = 1024;
 // After a crash, thousands of partitions may read at once. A larger batch comes as its header.
 constexpr size_t kReadBytes = 16 << 10;
-
-bool IsCompacted(const records::BatchHeader& header) {
-  return header.count != header.end_offset() - header.base_offset || header.has_delete_horizon();
-}
 
 }  // namespace
 
@@ -64,7 +61,7 @@ host::Task<void> FingerprintCache::Read(std::weak_ptr<Range> range, log::Log* lo
     while (const auto header = records::ParseHeader(rest)) {
       rest.remove_prefix(std::min(header->size(), rest.size()));
       from = header->end_offset();
-      if (IsCompacted(*header)) continue;
+      if (log::IsCompacted(*header)) continue;
       last.push_back({header->base_offset, from, header->leader_epoch, header->checksum});
       if (last.size() > kBatchesMax) last.pop_front();
     }

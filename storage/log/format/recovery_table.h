@@ -18,6 +18,7 @@
 
 #include "common/base/ids.h"
 #include "common/base/planted_bug.h"
+#include "common/records/batch.h"
 
 namespace weir::log {
 
@@ -44,6 +45,11 @@ enum class RecoveryDecision : uint8_t {
   // The batch may never have been written whole. Only another replica can tell.
   kEndLog,
 };
+
+// Compaction has changed the batch, so replicas may have different versions of it.
+inline bool IsCompacted(const records::BatchHeader& header) {
+  return header.count != header.end_offset() - header.base_offset || header.has_delete_horizon();
+}
 
 // Whether a replica must give up a range that nothing identifies, and all that follows it. The
 // batches before and behind the range have these leader epochs.

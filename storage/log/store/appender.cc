@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/planted_bug.h"
+#include "storage/log/format/recovery_table.h"
 
 namespace weir::log {
 
@@ -29,7 +30,8 @@ void Appender::Add(const BatchHeader& header, Pieces pieces, WallTime now) {
   log_.may_have_gaps |= header.base_offset > ends.end || header.count == 0;
   Pending pending{header, std::move(pieces), false, nullptr, nullptr};
   pending.is_essential = std::exchange(is_first_, false) || header.base_offset > ends.end ||
-                         header.leader_epoch != log_.folds.epochs.latest();
+                         header.leader_epoch != log_.folds.epochs.latest() ||
+                         (!log_.options.compacted && IsCompacted(header));
   if (planned_.bytes == 0) {
     pending.begins = true;
     // A truncation can leave closed segments above the recovery point.
