@@ -28,6 +28,21 @@ partition::Partition* ReplicaOn(const storage::StorageNode* node, const Partitio
   return replica != nullptr && replica->settled_log() != nullptr ? replica : nullptr;
 }
 
+// Batches that have left the node's memory are learned later, from another replica or the bucket.
+void SawReplica(const partition::Partition& replica, TieredPartition& partition) {
+  CommittedLog& log = partition.log;
+  if (replica.leads()) partition.start.LeaderStartsAt(*replica.leading(), replica.log()->start());
+  log.SawLogEnd(replica.log()->end());
+  const Offset high_watermark = replica.high_watermark();
+  if (!partition.is_durable || high_watermark <= log.end()) return;
+  log.SawHighWatermark(high_watermark);
+  if (const auto recent = replica.log()->ReadRecent(log.end(), high_watermark, kReadBytes)) {
+    LogCopy copy{.from = log.end(), .to = log.end()};
+    copy.Add(Join(recent->records));
+    log.Extend(copy);
+  }
+}
+
 }  // namespace
 
 TieredPartition::TieredPartition(const std::string& name, const metadata::TopicConfig& config,
@@ -128,22 +143,14 @@ void TieredStorage::SawCommit(const PartitionId& id, const metadata::RemoteLog& 
   log.CheckCopy(copy);
 }
 
-// Batches that have left the node's memory are learned later, from another replica or the bucket.
+// This runs after every event, so it looks up only the replicas that have something to tell.
 void TieredStorage::SawNode(const storage::StorageNode& node) {
-  for (const auto& [id, partition] : partitions_) {
-    const partition::Partition* replica = ReplicaOn(&node, id);
-    if (replica == nullptr) continue;
-    CommittedLog& log = partition->log;
-    if (replica->leads())
-      partition->start.LeaderStartsAt(*replica->leading(), replica->log()->start());
-    log.SawLogEnd(replica->log()->end());
-    const Offset high_watermark = replica->high_watermark();
-    if (!partition->is_durable || high_watermark <= log.end()) continue;
-    log.SawHighWatermark(high_watermark);
-    if (const auto recent = replica->log()->ReadRecent(log.end(), high_watermark, kReadBytes)) {
-      LogCopy copy{.from = log.end(), .to = log.end()};
-      copy.Add(Join(recent->records));
-      log.Extend(copy);
+  for (const auto& shard : node.shards()) {
+    if (shard->partitions() == nullptr) continue;
+    for (const auto& [id, kept] : shard->partitions()->kept().here()) {
+      const log::Log* log = kept.partition->settled_log();
+      if (log == nullptr || log->end() == Offset(0)) continue;
+      if (TieredPartition* partition = Find(id)) SawReplica(*kept.partition, *partition);
     }
   }
 }
