@@ -6,7 +6,7 @@
 #   tests/compat/make_fixture.sh PROGRAMS VERSION     as in: make_fixture.sh /tmp/built v2
 #
 # PROGRAMS has that version's weir, controller and storage, and may have //tests/compat:fixture.
-# A minute or two; ends what it started.
+# It takes five minutes, needs an idle machine, and ends what it started.
 #
 # The fixture must contain what its version adds, and additions_test.py must say where. If these
 # clusters do not store it, extend this script, or make a small archive with make_additions.py.
