@@ -8,6 +8,7 @@
 
 #include "common/access/audit/audit_log.h"
 #include "common/base/excerpt.h"
+#include "common/metadata/topic_name.h"
 #include "storage/kafka/schema/apis.h"
 #include "storage/kafka/wire/message_text.h"
 
