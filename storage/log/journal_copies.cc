@@ -39,4 +39,13 @@ host::Task<Result<Bytes>> JournalCopies::IntactCopyAt(Offset offset) const {
       {.base = Offset(0), .end = extent->end, .size = extent->length, .epoch = extent->epoch});
 }
 
+host::Task<void> JournalCopies::Search(Offset from) {
+  std::erase_if(tail, [&](const journal::Extent& extent) { return extent.end > from; });
+  const auto found = co_await host::Await<Result<journal::Tail>>(
+      [&](auto done) { journal->Search(partition, std::move(done)); });
+  for (const journal::Extent& extent : found.value_or(journal::Tail())) {
+    if (extent.end > from) tail.push_back(extent);
+  }
+}
+
 }  // namespace weir::log

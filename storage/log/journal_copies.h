@@ -30,6 +30,8 @@ struct JournalCopies {
   // These return no bytes if the journal has no such batch, or a corrupt one.
   host::Task<Result<Bytes>> IntactCopyOf(Identifier identifier) const;
   host::Task<Result<Bytes>> IntactCopyAt(Offset offset) const;
+  // Adds the extents that the journal has now, and that end above `from`.
+  host::Task<void> Search(Offset from);
 };
 
 }  // namespace weir::log

@@ -13,11 +13,12 @@
 #include "common/host/disk.h"
 #include "common/host/task.h"
 #include "storage/log/checkpoint.h"
+#include "storage/log/end_doubt.h"
+#include "storage/log/journal_copies.h"
 #include "storage/log/log.h"
 #include "storage/log/producer_snapshot.h"
 #include "storage/log/recovery_turns.h"
 #include "storage/log/segment.h"
-#include "storage/log/segment_recovery.h"
 #include "storage/log/transaction_indexes.h"
 
 namespace weir::log {
@@ -51,7 +52,7 @@ struct Recovered {
 // The batches of `journal` that lie beyond the end of the files are left to be put back.
 // Where records are to be read through, it waits for one of `turns`. `has_page_cache` is as in
 // InDirectory. It fails with kInUse if the folder has a saved journal, and `journal` is another.
-host::Task<Result<Recovered>> Recover(host::Disk& disk, WallTime now, std::string folder,
+host::Task<Result<Recovered>> Recover(host::Disk& disk, WallTime now, std::string path,
                                       LogOptions options, JournalCopies journal = {},
                                       RecoveryTurns* turns = nullptr, bool has_page_cache = false);
 

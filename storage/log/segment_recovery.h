@@ -4,55 +4,45 @@
 // its identifiers agree, and are synced. A crash may interrupt it anywhere.
 #pragma once
 
-#include <cstdint>
-#include <functional>
-#include <string>
+#include <memory>
 
-#include "common/base/error.h"
-#include "common/base/ids.h"
-#include "common/host/disk.h"
-#include "common/host/task.h"
-#include "storage/log/end_doubt.h"
-#include "storage/log/journal_copies.h"
-#include "storage/log/log.h"
-#include "storage/log/segment.h"
-#include "storage/log/segment_scan.h"
+#include "storage/log/folder.h"
+#include "storage/log/recovery.h"
 
 namespace weir::log {
 
-struct SegmentRecovery {
-  std::string folder;
-  // As the checkpoint has it, or empty.
-  SegmentPointer segment;
-  // The log ends here so far, with this leader epoch.
-  Offset log_end;
-  LeaderEpoch epoch;
-  // The base of the next segment, or Offset::Max().
-  Offset next_base;
-  bool may_have_gaps = false;
-  // Kafka or an earlier version wrote the log.
-  bool is_foreign = false;
-  // As in InDirectory.
-  bool has_page_cache = false;
-  const LogOptions* options = nullptr;
-  // It runs before any records are read.
-  std::function<host::Task<Result<void>>()> prepare;
-  // It adds the batch or the corrupt range to the segment and to the log's state.
-  std::function<void(const ScannedBatch&)> take;
+// The arguments of Recover, and what its steps have found so far.
+struct Recovery {
+  host::Disk& disk;
+  WallTime now;
+  LogOptions options;
+  JournalCopies journal;
+  RecoveryTurns* turns;
+  bool has_page_cache;
+  Folder folder = {};
+  Recovered found = {};
+  // Corrupt ranges whose leader epochs the scan has not found.
+  Damages unidentified = {};
+  std::shared_ptr<const void> turn = nullptr;
+
+  // Kafka or an earlier version wrote the folder, so no batch has ever had an identifier.
+  bool is_foreign() const {
+    return !folder.has_identifiers && !folder.facts() &&
+           (folder.has_checkpoint_file || folder.has_epochs || journal.is_first_start);
+  }
+  // Kafka's folders do not say.
+  bool may_have_gaps() const { return found.may_have_gaps || (is_foreign() && !folder.checkpoint); }
+  Offset recovery_point() const { return folder.checkpoint ? folder.checkpoint->end : found.start; }
+
+  void AddDamage(Damage damage);
+  void AddEpoch(const Identifier& batch);
+  // Waits for the turn to read records, which lasts until the log is recovered. As LoadIndexes.
+  host::Task<Result<Damages>> PrepareScan(SegmentPointer segment);
 };
 
-struct RecoveredSegment {
-  uint64_t scanned_bytes = 0;
-  // It is shorter than the checkpoint says.
-  bool is_short = false;
-  // There is some if anything followed the last batch that was kept, or nothing confirms a batch.
-  EndDoubt end_doubt = EndDoubt::kNone;
-  // As in Log.
-  Offset unconfirmed_from = Offset::Max();
-};
-
-// The pointers outlive the call.
-host::Task<Result<RecoveredSegment>> RecoverSegment(host::Disk* disk, const JournalCopies* journal,
-                                                    SegmentRecovery recovery);
+// Adds the batches to `segment`, which is as the checkpoint has it or empty, and to what `log` has
+// found. `next_base` is Offset::Max() for the last segment. Returns the size that the file had.
+host::Task<Result<uint64_t>> RecoverSegment(Recovery* log, SegmentPointer segment,
+                                            Offset next_base);
 
 }  // namespace weir::log

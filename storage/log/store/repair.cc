@@ -72,15 +72,9 @@ host::Task<void> Repair::SearchJournal() {
       log_->turns.HasChanges() || log_->damages.Find(from, Offset::Max()) == nullptr) {
     co_return;
   }
-  const uint64_t cuts = std::exchange(journaled_cuts_, log_->segments.seen().cuts);
-  std::erase_if(journaled_.tail, [&](const journal::Extent& extent) {
-    return cuts != journaled_cuts_ || extent.end > from;
-  });
-  const auto found = co_await host::Await<Result<journal::Tail>>(
-      [&](auto done) { journaled_.journal->Search(journaled_.partition, std::move(done)); });
-  for (const journal::Extent& extent : found.value_or(journal::Tail())) {
-    if (extent.end > from) journaled_.tail.push_back(extent);
-  }
+  const uint64_t cuts = log_->segments.seen().cuts;
+  if (std::exchange(journaled_cuts_, cuts) != cuts) journaled_.tail.clear();
+  co_await journaled_.Search(from);
 }
 
 host::Task<Result<Bytes>> Repair::Supply(Offset from, Offset to) {
