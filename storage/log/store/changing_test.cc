@@ -208,9 +208,9 @@ TEST_F(Changing, WhatTheJournalHasComesBackBehindTheFiles) {
   open();
 
   Appender appender(*log, ground->files, ground->syncer, ground->point, 0);
-  JournalReplay replay(*log, ground->syncer, ground->point, appender,
-                       {journal.get(), id, journal->TailOf(id)});
-  Await(replay.Run({journal.get(), id}));
+  const JournalReplay replay{
+      *log, ground->syncer, ground->point, appender, {journal.get(), id, journal->TailOf(id)}};
+  Await(ReplayJournal(replay, {journal.get(), id}));
   EXPECT_EQ(log->ends.end, Offset(10));
   EXPECT_EQ(*File(RecordsName(Offset(6))), RecordsFrom(6, 4));
   ground->syncer.Leave();

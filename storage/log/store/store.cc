@@ -51,8 +51,7 @@ Store::Store(host::Host host, std::string folder, LogOptions options, LogEvents*
 
 host::Task<Result<void>> Store::Join(InDirectory journal, JournalCopies copies) {
   repair_.UseJournal(journal);
-  JournalReplay replay(log_, syncer_, recovery_point_, appender_, std::move(copies));
-  co_return co_await replay.Run(journal);
+  return ReplayJournal({log_, syncer_, recovery_point_, appender_, std::move(copies)}, journal);
 }
 
 Answer<Appended> Store::AppendAsLeader(Bytes batch, LeaderEpoch epoch, Origin origin,
