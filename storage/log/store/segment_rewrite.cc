@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "common/base/bytes.h"
 #include "common/base/error.h"
@@ -29,6 +30,8 @@ namespace weir::log {
 namespace {
 
 constexpr size_t kWriteBytes = 1 << 20;
+
+using Fetched = std::vector<records::BatchRun::Batch>;
 
 class SegmentRewrite {
  public:
@@ -52,7 +55,7 @@ class SegmentRewrite {
   host::Task<Result<void>> FetchUpTo(Offset end);
   // Appends the source's first batches in [from, to), and moves `next_` behind them.
   host::Task<Result<void>> Fetch(Offset from, Offset to);
-  Result<void> CheckFetched(const Bytes& batches, Offset from, Offset to) const;
+  Result<Fetched> Parse(Bytes bytes, Offset from, Offset to) const;
   host::Task<Result<void>> Flush(size_t bytes_min);
 
   LogState* log_;
@@ -156,44 +159,41 @@ host::Task<Result<void>> SegmentRewrite::KeepCorrupt(Identifier corrupt) {
 }
 
 host::Task<Result<void>> SegmentRewrite::Fetch(Offset from, Offset to) {
-  CO_ASSIGN_OR_RETURN(const Bytes batches, co_await source_(from, to));
-  CO_RETURN_IF_ERROR(CheckFetched(batches, from, to));
+  CO_ASSIGN_OR_RETURN(const Bytes bytes, co_await source_(from, to));
+  CO_ASSIGN_OR_RETURN(const Fetched batches, Parse(bytes, from, to));
   // The other replica's compaction may have removed all of the range.
   next_ = to;
-  records::BatchRun run(batches, records::BatchRun::Check::kHeaders);
-  while (const auto batch = run.Next().value_or(std::nullopt)) {
-    const records::BatchHeader& header = batch->header;
+  for (const auto& [header, batch] : batches) {
     if (is_in_placeholder_ && !HasRoomFor(header)) {
       next_ = appended_end_ = header.base_offset;
       co_return Fail(Error::Kind::kFull, "the segment is full");
     }
     fresh_.has_new_transactions |=
         header.is_transactional() && !header.is_control() && header.count > 0;
-    Append(header, batch->bytes.view());
+    Append(header, batch.view());
   }
-  fetched_bytes_ += batches.size();
+  fetched_bytes_ += bytes.size();
   co_return Result<void>();
 }
 
 // The sender has compared them with its own identifiers. This keeps its mistakes from spreading.
-Result<void> SegmentRewrite::CheckFetched(const Bytes& batches, Offset from, Offset to) const {
+Result<Fetched> SegmentRewrite::Parse(Bytes bytes, Offset from, Offset to) const {
   const LeaderEpochs& epochs = log_->folds.epochs;
   const LeaderEpoch epoch_max =
       to < log_->ends.end ? epochs.EpochAt(to).value_or(LeaderEpoch::Max()) : LeaderEpoch::Max();
-  Offset end = appended_end_;
-  records::BatchRun run(batches);
-  while (true) {
+  Fetched batches;
+  records::BatchRun run(std::move(bytes));
+  for (Offset end = appended_end_;; end = batches.back().header.end_offset()) {
     const auto batch = run.Next();
     if (!batch) return Fail(Error::Kind::kInvalid, batch.error().message);
-    if (!*batch) return {};
-    const records::BatchHeader& header = (*batch)->header;
+    if (!*batch) return batches;
+    const records::BatchHeader& header = batches.emplace_back(**batch).header;
     // The history lacks an epoch that began with a lost batch, so it gives only a lower bound.
     if (header.base_offset < end || header.base_offset >= to || header.end_offset() <= from ||
         header.end_offset() > to || header.leader_epoch < epochs.EpochAt(header.base_offset) ||
         header.leader_epoch > epoch_max) {
       return Fail(Error::Kind::kInvalid, "the other replica's batches do not fit into the range");
     }
-    end = header.end_offset();
   }
 }
 
