@@ -19,7 +19,6 @@
 #include "common/host/host.h"
 #include "common/host/task.h"
 #include "proto/node/replication.pb.h"
-#include "storage/log/damage.h"
 #include "storage/log/damages.h"
 #include "storage/log/log.h"
 
@@ -70,45 +69,40 @@ class Healer {
     // It waits for the next round.
     std::optional<AcceptedLoss> accepted;
   };
+  // One attempt to repair one partition. Whatever responds after its end is ignored.
+  struct Round {
+    Healer& healer;
+    PartitionId id;
+    // What it gives up.
+    std::optional<AcceptedLoss> accepted = std::nullopt;
+    Lifetime lifetime = {};
+  };
 
   void ServeNext();
-  void Begin();
-  void Discard(log::Log& log, Offset end);
+  void Begin(PartitionId id);
+  // The round ends. With a complaint, another one follows later.
+  void End(std::optional<std::string> complaint);
+  // Null once the round is over. The log may still be repairing then, and even outlive the healer.
+  static Partition* PartitionIn(const std::weak_ptr<Round>& round);
   // A log::BatchSource: Fetch, and then substitutes for a loss that is accepted.
-  static host::Task<Result<Bytes>> Supply(std::weak_ptr<Healer*> healer, uint64_t round,
-                                          Offset from, Offset to);
-  // Null once the round is over.
-  static Partition* PartitionIn(const std::weak_ptr<Healer*>& healer, uint64_t round);
+  static host::Task<Result<Bytes>> Supply(std::weak_ptr<Round> round, Offset from, Offset to);
   // Asks one replica after the other.
-  static host::Task<Result<Bytes>> Fetch(std::weak_ptr<Healer*> healer, uint64_t round, Offset from,
-                                         Offset to);
-  void Copy(NodeId holder, LeaderEpoch epoch, Offset from, Offset to,
-            Callback<void(Result<Bytes>)> done);
+  static host::Task<Result<Bytes>> Fetch(std::weak_ptr<Round> round, Offset from, Offset to);
+  host::Task<Result<Bytes>> CopyFrom(NodeId holder, node::v1::CopyRequest request);
+  host::Task<Answer<Pieces>> ServeCopy(node::v1::CopyRequest request);
   // Responds to `loss`, if there is one, and clears it.
   void Conclude(const PartitionId& id, std::optional<AcceptedLoss>& loss,
                 const std::string& why_not);
-  // The present ward is left for now.
-  void Later(const std::string& complaint);
-  void Leave();
-  // What answers in this round alone.
-  template <class F>
-  auto InRound(F f);
 
   host::Host host_;
   const std::function<ClusterId()> cluster_;
   const std::function<Partition*(const PartitionId&)> find_;
   const std::function<std::optional<host::Endpoint>(NodeId)> endpoint_of_;
   std::map<PartitionId, Ward> wards_;
-  std::optional<PartitionId> present_;
-  // What this round gives up.
-  std::optional<AcceptedLoss> accepted_;
-  uint64_t round_ = 0;
+  std::shared_ptr<Round> round_;
   uint64_t mended_bytes_ = 0;
   // When the next ward is due, or an answer overdue.
   host::DeadlineTimer timer_;
-  // A log may still be repairing when this is gone.
-  std::shared_ptr<Healer*> self_ = std::make_shared<Healer*>(this);
-  Lifetime lifetime_;
 };
 
 }  // namespace weir::partition
