@@ -35,7 +35,8 @@ std::optional<Feeds::Wanted> Feeds::CompareTail(replica::FollowRequest& request)
   if (theirs.empty()) return std::nullopt;
   const auto* ours = replica_.fingerprints.Find(log, theirs.front().base, theirs.back().end);
   if (ours == nullptr) return Wanted();
-  request.comparison = replica::Compare({*ours, unconfirmed}, {theirs, request.unconfirmed_from});
+  request.comparison =
+      replica::Compare({*ours, unconfirmed}, {theirs, request.unconfirmed_from, request.offset});
   return std::nullopt;
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <string_view>
@@ -42,9 +43,22 @@ const FingerprintCache::Fingerprints* FingerprintCache::Find(log::Log* log, Offs
 host::Task<void> FingerprintCache::Read(std::weak_ptr<Range> range, log::Log* log, Offset from,
                                         Offset to) {
   std::deque<replica::Fingerprint> last;
-  while (std::max(from, log->start()) < to) {
+  bool is_compacted = false;
+  const auto add = [&](Offset base, Offset end, LeaderEpoch epoch, uint32_t checksum) {
+    last.push_back({base, end, epoch, checksum});
+    if (last.size() > kBatchesMax) last.pop_front();
+    is_compacted |= checksum == 0;
+    from = end;
+  };
+  const auto add_gap = [&](Offset end) {
+    if (from < end) add(from, end, log->epochs().EpochAt(from).value_or(kNoLeaderEpoch), 0);
+  };
+  while ((from = std::max(from, log->start())) < to) {
     const auto read = co_await host::Await<Result<Bytes>>([&](auto done) {
-      log->ReadWithin(std::max(from, log->start()), to, kReadBytes, std::move(done));
+      // A follower may give up its copy of what comes behind a compacted batch, so that is
+      // verified.
+      if (is_compacted) return log->Read(from, to, kReadBytes, std::move(done));
+      log->ReadWithin(from, to, kReadBytes, std::move(done));
     });
     if (range.expired()) co_return;
     if (!read) {
@@ -56,14 +70,15 @@ host::Task<void> FingerprintCache::Read(std::weak_ptr<Range> range, log::Log* lo
       range.lock()->is_being_read = false;
       co_return;
     }
-    if (read->empty()) break;
+    if (read->empty()) add_gap(to);
     std::string_view rest = read->view();
     while (const auto header = records::ParseHeader(rest)) {
+      add_gap(header->base_offset);
+      is_compacted |= log::IsCompacted(*header);
+      if (is_compacted && rest.size() < header->size()) break;
       rest.remove_prefix(std::min(header->size(), rest.size()));
-      from = header->end_offset();
-      if (log::IsCompacted(*header)) continue;
-      last.push_back({header->base_offset, from, header->leader_epoch, header->checksum});
-      if (last.size() > kBatchesMax) last.pop_front();
+      add(header->base_offset, header->end_offset(), header->leader_epoch,
+          log::IsCompacted(*header) ? 0 : header->checksum);
     }
   }
   range.lock()->fingerprints.emplace(last.begin(), last.end());

@@ -20,8 +20,8 @@ class FingerprintCache {
  public:
   using Fingerprints = std::vector<replica::Fingerprint>;
 
-  // Those of the last 1,024 batches in [from, to) that are neither corrupt nor compacted. It
-  // returns null while they are being read, and the caller tries again later.
+  // Those of the last 1,024 batches and gaps in [from, to) that are not corrupt. It returns null
+  // while they are being read, and the caller tries again later.
   const Fingerprints* Find(log::Log* log, Offset from, Offset to);
   // It is called before the log is destroyed, and after it was truncated.
   void Clear() { ranges_.clear(); }

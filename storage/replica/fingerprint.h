@@ -12,8 +12,8 @@
 
 namespace weir::replica {
 
-// Of a batch that compaction has not changed. Replicas that have its offsets in its leader epoch
-// have the same checksum there.
+// Replicas that have a batch's offsets in its leader epoch have the same checksum there. It is 0
+// for offsets whose batches compaction has changed or removed.
 struct Fingerprint {
   Offset base;
   Offset end;
@@ -22,10 +22,11 @@ struct Fingerprint {
   bool operator==(const Fingerprint&) const = default;
 };
 
-// The last batches of one log. Those from `unconfirmed_from` on are as in log::Log.
+// The last batches of one log, without the corrupt ones. The other two are as in log::Log.
 struct LogTail {
   std::span<const Fingerprint> batches;
   Offset unconfirmed_from = Offset::Max();
+  Offset end = {};
 };
 
 struct Conflict {
@@ -40,6 +41,8 @@ struct TailComparison {
   // The last batch that both have ends here. It precedes any conflict.
   Offset agreed_end = {};
   std::optional<Conflict> conflict = std::nullopt;
+  // The follower must give up this batch and the later ones, once the leader is sure.
+  std::optional<Fingerprint> replaced = std::nullopt;
   bool operator==(const TailComparison&) const = default;
 };
 

@@ -153,9 +153,7 @@ FollowAnswer Leading::FollowerFollows(ReplicaState& state, const FollowRequest& 
   }
   if (request.offset < state.positions.start) return Refused{ErrorCode::kOffsetOutOfRange};
   if (auto diverging = WhereDiverging(state, epochs, request)) return *diverging;
-  if (const auto& conflict = request.comparison.conflict) {
-    return Diverging{conflict->batch.epoch, conflict->batch.base};
-  }
+  if (const auto& batch = request.comparison.replaced) return Diverging{batch->epoch, batch->base};
   restarts_.erase(request.node);
   followers_.Follows(state, request, CommittedEnd(state));
   Review(state);

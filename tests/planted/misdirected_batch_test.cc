@@ -1,20 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // Another partition's batch lands where no identifier describes a segment, with the offset and the
 // leader epoch that belong there. These logs have no journal, so that is any batch but the first.
+#include <glog/logging.h>
 #include <gtest/gtest.h>
 
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/base/bytes.h"
 #include "common/base/ids.h"
 #include "common/base/planted_bug.h"
 #include "common/records/batch.h"
+#include "common/records/batch_builder.h"
 #include "storage/partition/cluster_fixture.h"
 #include "storage/partition/partition.h"
 #include "tests/sim/file_tree.h"
@@ -24,10 +29,15 @@ namespace weir::partition {
 namespace {
 
 constexpr char kSegment[] = "partition/00000000000000000000.log";
+const uint64_t kBatchBytes = PartitionCluster::BatchOf("X").size();
 
 class Misdirection {
  public:
-  Misdirection(uint64_t seed, bool flush) : cluster({.seed = seed, .flush = flush}) {
+  // A segment has four batches.
+  Misdirection(uint64_t seed, bool flush, bool is_compacted = false)
+      : cluster({.seed = seed,
+                 .flush = flush,
+                 .log = {.roll = {.bytes = 4 * kBatchBytes}, .compacted = is_compacted}}) {
     EXPECT_TRUE(cluster.Settle());
     for (const char* value : {"a", "b", "c"}) Append(value);
   }
@@ -45,6 +55,26 @@ class Misdirection {
     files.Find(kSegment)->content.Write(offset * batch.size(), batch);
     disk.PutBack(files);
   }
+  // Compaction removes "b" from the node's first segment, and may leave its batch without records.
+  void Compact(int node, bool leaves_batch) {
+    std::string cleaned = cluster.LogOf(node).substr(0, 4 * kBatchBytes);
+    std::string empty = records::AssembleBatch({}, "").ToString();
+    records::Stamp(empty.data(), Offset(1), LeaderEpoch(0));
+    cleaned.replace(kBatchBytes, kBatchBytes, leaves_batch ? empty : "");
+    log::Log* log = cluster.node(node).partition.settled_log();
+    const auto file = Await<std::shared_ptr<host::File>>([&](auto done) {
+      cluster.node(node).host.disk.Open(log->CleanedPath(Offset(0)), host::OpenMode::kCreate,
+                                        std::move(done));
+    });
+    Await<void>(
+        [&](auto done) { (*file)->WriteSynced(0, {Bytes::FromString(cleaned)}, std::move(done)); });
+    Await<void>([&](auto done) { log->Replace({Offset(0)}, std::move(done)); });
+    obsolete_ = "b";
+  }
+  void Scrub(int node) {
+    log::Log* log = cluster.node(node).partition.settled_log();
+    Await<log::Scrubbed>([&](auto done) { log->Scrub(Offset(0), 1 << 20, std::move(done)); });
+  }
   // Node 1 is the last in the ISR, so it is elected first.
   void KillAll() {
     for (const int node : {3, 2, 1}) cluster.Kill(node);
@@ -54,9 +84,12 @@ class Misdirection {
   }
   bool Heals() {
     bool heals = cluster.Settle();
+    std::erase(acknowledged_, obsolete_);
     for (const int node : {1, 2, 3}) {
-      const Bytes log = Bytes::FromString(cluster.LogOf(node));
-      heals &= PartitionCluster::ValuesOf(log) == acknowledged_;
+      if (!cluster.node(node).partition.log()->damages().empty()) return false;
+      auto values = PartitionCluster::ValuesOf(Bytes::FromString(cluster.LogOf(node)));
+      std::erase(values, obsolete_);
+      heals &= values == acknowledged_;
     }
     return heals;
   }
@@ -64,14 +97,24 @@ class Misdirection {
   PartitionCluster cluster;
 
  private:
+  template <class T>
+  Result<T> Await(const auto& start) {
+    std::optional<Result<T>> result;
+    start([&](Result<T> value) { result = std::move(value); });
+    CHECK(cluster.world().RunUntil([&] { return result.has_value(); }));
+    CHECK(result->has_value()) << result->error();
+    return *std::move(result);
+  }
+
   std::vector<std::string> acknowledged_;
+  std::string obsolete_;
 };
 
 // All replicas must have the acknowledged records after `faults`, unless one of `bugs` is planted.
 void ExpectHeals(std::initializer_list<std::string_view> bugs,
-                 const std::function<void(Misdirection&)>& faults) {
+                 const std::function<void(Misdirection&)>& faults, bool is_compacted = false) {
   const auto heals = [&](uint64_t seed) {
-    Misdirection t(seed, /*flush=*/seed % 2 == 1);
+    Misdirection t(seed, /*flush=*/seed % 2 == 1, is_compacted);
     faults(t);
     return t.Heals();
   };
@@ -105,11 +148,44 @@ TEST(MisdirectedBatch, IsFoundBehindACorruptBatchOfTheLeader) {
   ExpectHeals({}, [](Misdirection& t) {
     t.cluster.Kill(3);
     t.Misdirect(3, 2);
-    t.cluster.process(1).disk().CorruptByte(kSegment,
-                                            2 * PartitionCluster::BatchOf("X").size() - 2);
+    t.cluster.process(1).disk().CorruptByte(kSegment, 2 * kBatchBytes - 2);
     t.cluster.Start(3);
     t.cluster.world().RunFor(std::chrono::seconds(3));
   });
+}
+
+// Node 3 crashes, and the others fill their first segments and compact them.
+void CompactWithoutThird(Misdirection& t, bool leaves_batch) {
+  t.cluster.Kill(3);
+  for (const char* value : {"d", "e"}) t.Append(value);
+  t.cluster.world().RunFor(std::chrono::seconds(1));
+  for (const int node : {1, 2}) t.Compact(node, leaves_batch);
+}
+
+TEST(MisdirectedBatch, GivesWayWhereTheLeaderHasCompactedItsOwn) {
+  for (const bool leaves_batch : {false, true}) {
+    const auto faults = [&](Misdirection& t) {
+      CompactWithoutThird(t, leaves_batch);
+      t.Misdirect(3, 1);
+      t.cluster.Start(3);
+    };
+    ExpectHeals({"tails: compaction confirms a batch"}, faults, /*is_compacted=*/true);
+  }
+}
+
+TEST(MisdirectedBatch, IsNotSuspectedAtTheCostOfTheLastIntactCopy) {
+  const auto faults = [](Misdirection& t) {
+    CompactWithoutThird(t, /*leaves_batch=*/true);
+    const uint64_t end_of_c = (2 * kBatchBytes) + records::kHeaderBytes;
+    for (const int node : {1, 2}) {
+      t.cluster.process(node).disk().CorruptByte(kSegment, end_of_c - 2);
+    }
+    t.cluster.Start(3);
+    t.cluster.world().RunFor(std::chrono::seconds(3));
+    t.Scrub(2);
+    t.cluster.world().RunFor(std::chrono::seconds(3));
+  };
+  ExpectHeals({"tails: any leader replaces"}, faults, /*is_compacted=*/true);
 }
 
 TEST(MisdirectedBatch, IsStillComparedAfterAnotherCrash) {

@@ -409,7 +409,8 @@ TEST(UnverifiedEnd, WaitsTenSecondsForASuccessorToAdoptItsLogStartOffset) {
 // It has another batch than the leader at offset 18.
 FollowRequest Conflicting(FollowRequest request, Conflict confirmed = {}) {
   confirmed.batch = {Offset(18), Offset(19), LeaderEpoch(3), 0xbad};
-  request.comparison = {.agreed_end = Offset(18), .conflict = confirmed};
+  request.comparison = {
+      .agreed_end = Offset(18), .conflict = confirmed, .replaced = confirmed.batch};
   return request;
 }
 
