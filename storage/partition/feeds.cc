@@ -33,7 +33,7 @@ std::optional<Feeds::Wanted> Feeds::CompareTail(replica::FollowRequest& request)
   }
   const auto& theirs = request.fingerprints;
   if (theirs.empty()) return std::nullopt;
-  const auto* ours = replica_.fingerprints.Find(log, theirs.front().base, theirs.back().end);
+  const auto* ours = replica_.fingerprints.Find(log, theirs.front().base, request.offset);
   if (ours == nullptr) return Wanted();
   request.comparison =
       replica::Compare({*ours, unconfirmed}, {theirs, request.unconfirmed_from, request.offset});

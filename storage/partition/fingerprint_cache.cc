@@ -23,7 +23,8 @@ namespace weir::partition {
 namespace {
 
 constexpr size_t kBatchesMax = 1024;
-// After a crash, thousands of partitions may read at once. A larger batch comes as its header.
+// After a crash, thousands of partitions may read at once. A larger batch is still read whole,
+// because a follower may give up its own copy of whatever has a fingerprint here.
 constexpr size_t kReadBytes = 16 << 10;
 
 }  // namespace
@@ -43,23 +44,17 @@ const FingerprintCache::Fingerprints* FingerprintCache::Find(log::Log* log, Offs
 host::Task<void> FingerprintCache::Read(std::weak_ptr<Range> range, log::Log* log, Offset from,
                                         Offset to) {
   std::deque<replica::Fingerprint> last;
-  bool is_compacted = false;
   const auto add = [&](Offset base, Offset end, LeaderEpoch epoch, uint32_t checksum) {
     last.push_back({base, end, epoch, checksum});
     if (last.size() > kBatchesMax) last.pop_front();
-    is_compacted |= checksum == 0;
     from = end;
   };
   const auto add_gap = [&](Offset end) {
     if (from < end) add(from, end, log->epochs().EpochAt(from).value_or(kNoLeaderEpoch), 0);
   };
   while ((from = std::max(from, log->start())) < to) {
-    const auto read = co_await host::Await<Result<Bytes>>([&](auto done) {
-      // A follower may give up its copy of what comes behind a compacted batch, so that is
-      // verified.
-      if (is_compacted) return log->Read(from, to, kReadBytes, std::move(done));
-      log->ReadWithin(from, to, kReadBytes, std::move(done));
-    });
+    const auto read = co_await host::Await<Result<Bytes>>(
+        [&](auto done) { log->Read(from, to, kReadBytes, std::move(done)); });
     if (range.expired()) co_return;
     if (!read) {
       const auto corrupt = std::ranges::upper_bound(log->damages(), from, {}, &log::Damage::to);
@@ -74,9 +69,7 @@ host::Task<void> FingerprintCache::Read(std::weak_ptr<Range> range, log::Log* lo
     std::string_view rest = read->view();
     while (const auto header = records::ParseHeader(rest)) {
       add_gap(header->base_offset);
-      is_compacted |= log::IsCompacted(*header);
-      if (is_compacted && rest.size() < header->size()) break;
-      rest.remove_prefix(std::min(header->size(), rest.size()));
+      rest.remove_prefix(header->size());
       add(header->base_offset, header->end_offset(), header->leader_epoch,
           log::IsCompacted(*header) ? 0 : header->checksum);
     }

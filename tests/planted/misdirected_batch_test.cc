@@ -30,14 +30,12 @@ namespace {
 
 constexpr char kSegment[] = "partition/00000000000000000000.log";
 const uint64_t kBatchBytes = PartitionCluster::BatchOf("X").size();
+const log::LogOptions kFourBatchSegments{.roll = {.bytes = 4 * kBatchBytes}, .compacted = true};
 
 class Misdirection {
  public:
-  // A segment has four batches.
-  Misdirection(uint64_t seed, bool flush, bool is_compacted = false)
-      : cluster({.seed = seed,
-                 .flush = flush,
-                 .log = {.roll = {.bytes = 4 * kBatchBytes}, .compacted = is_compacted}}) {
+  Misdirection(uint64_t seed, bool flush, log::LogOptions options = {})
+      : cluster({.seed = seed, .flush = flush, .log = options}) {
     EXPECT_TRUE(cluster.Settle());
     for (const char* value : {"a", "b", "c"}) Append(value);
   }
@@ -57,10 +55,8 @@ class Misdirection {
   }
   // Compaction removes "b" from the node's first segment, and may leave its batch without records.
   void Compact(int node, bool leaves_batch) {
-    std::string cleaned = cluster.LogOf(node).substr(0, 4 * kBatchBytes);
-    std::string empty = records::AssembleBatch({}, "").ToString();
-    records::Stamp(empty.data(), Offset(1), LeaderEpoch(0));
-    cleaned.replace(kBatchBytes, kBatchBytes, leaves_batch ? empty : "");
+    const std::string cleaned =
+        WithoutB(cluster.LogOf(node).substr(0, 4 * kBatchBytes), leaves_batch);
     log::Log* log = cluster.node(node).partition.settled_log();
     const auto file = Await<std::shared_ptr<host::File>>([&](auto done) {
       cluster.node(node).host.disk.Open(log->CleanedPath(Offset(0)), host::OpenMode::kCreate,
@@ -69,11 +65,22 @@ class Misdirection {
     Await<void>(
         [&](auto done) { (*file)->WriteSynced(0, {Bytes::FromString(cleaned)}, std::move(done)); });
     Await<void>([&](auto done) { log->Replace({Offset(0)}, std::move(done)); });
-    obsolete_ = "b";
   }
-  void Scrub(int node) {
+  // The node is down. Its batch "b" is as a leader that has compacted it would have sent it.
+  void ReplaceByCompacted(int node) {
+    sim::SimDisk& disk = cluster.process(node).disk();
+    const sim::FileTree files = disk.Copy();
+    auto& content = files.Find(kSegment)->content;
+    const std::string compacted = WithoutB(cluster.LogOf(cluster.leader()), /*leaves_batch=*/true);
+    content.Truncate(0);
+    content.Write(0, compacted);
+    disk.PutBack(files);
+  }
+  // The node comes across its corrupt batches, as if a consumer read its log.
+  void Read(int node) {
     log::Log* log = cluster.node(node).partition.settled_log();
-    Await<log::Scrubbed>([&](auto done) { log->Scrub(Offset(0), 1 << 20, std::move(done)); });
+    for (Offset at(0); at < log->end(); at = at + 1)
+      log->Read(at, log->end(), 1, [](const auto&) {});
   }
   // Node 1 is the last in the ISR, so it is elected first.
   void KillAll() {
@@ -97,6 +104,12 @@ class Misdirection {
   PartitionCluster cluster;
 
  private:
+  std::string WithoutB(std::string batches, bool leaves_batch) {
+    obsolete_ = "b";
+    std::string empty = records::AssembleBatch({}, "").ToString();
+    records::Stamp(empty.data(), Offset(1), LeaderEpoch(0));
+    return batches.replace(kBatchBytes, kBatchBytes, leaves_batch ? empty : "");
+  }
   template <class T>
   Result<T> Await(const auto& start) {
     std::optional<Result<T>> result;
@@ -112,9 +125,9 @@ class Misdirection {
 
 // All replicas must have the acknowledged records after `faults`, unless one of `bugs` is planted.
 void ExpectHeals(std::initializer_list<std::string_view> bugs,
-                 const std::function<void(Misdirection&)>& faults, bool is_compacted = false) {
+                 const std::function<void(Misdirection&)>& faults, log::LogOptions options = {}) {
   const auto heals = [&](uint64_t seed) {
-    Misdirection t(seed, /*flush=*/seed % 2 == 1, is_compacted);
+    Misdirection t(seed, /*flush=*/seed % 2 == 1, options);
     faults(t);
     return t.Heals();
   };
@@ -169,7 +182,7 @@ TEST(MisdirectedBatch, GivesWayWhereTheLeaderHasCompactedItsOwn) {
       t.Misdirect(3, 1);
       t.cluster.Start(3);
     };
-    ExpectHeals({"tails: compaction confirms a batch"}, faults, /*is_compacted=*/true);
+    ExpectHeals({"tails: compaction confirms a batch"}, faults, kFourBatchSegments);
   }
 }
 
@@ -182,10 +195,40 @@ TEST(MisdirectedBatch, IsNotSuspectedAtTheCostOfTheLastIntactCopy) {
     }
     t.cluster.Start(3);
     t.cluster.world().RunFor(std::chrono::seconds(3));
-    t.Scrub(2);
+    t.Read(2);
     t.cluster.world().RunFor(std::chrono::seconds(3));
   };
-  ExpectHeals({"tails: any leader replaces"}, faults, /*is_compacted=*/true);
+  ExpectHeals({"tails: any leader replaces"}, faults, kFourBatchSegments);
+}
+
+TEST(MisdirectedBatch, IsNotSuspectedAtTheCostOfALargeBatch) {
+  const auto faults = [](Misdirection& t) {
+    t.Append(std::string(50'000, 'd'));
+    t.cluster.Kill(3);
+    t.ReplaceByCompacted(3);
+    for (const int node : {1, 2}) t.cluster.process(node).disk().CorruptByte(kSegment, 40'000);
+    t.cluster.Start(3);
+    t.cluster.world().RunFor(std::chrono::seconds(3));
+    t.Read(2);
+    t.cluster.world().RunFor(std::chrono::seconds(3));
+  };
+  ExpectHeals({}, faults, {.compacted = true});
+}
+
+TEST(MisdirectedBatch, GivesWayToACompactedOneBeforeACorruptBatchOfItsOwnLog) {
+  const auto faults = [](Misdirection& t) {
+    CompactWithoutThird(t, /*leaves_batch=*/true);
+    t.Misdirect(3, 1);
+    // Recovery keeps a corrupt last batch only if an earlier one has identified it.
+    t.cluster.process(1).Pause();
+    t.cluster.Start(3);
+    t.cluster.world().RunFor(std::chrono::seconds(1));
+    t.cluster.Kill(3);
+    t.cluster.process(1).Resume();
+    t.cluster.process(3).disk().CorruptByte(kSegment, (3 * kBatchBytes) - 2);
+    t.cluster.Start(3);
+  };
+  ExpectHeals({}, faults, kFourBatchSegments);
 }
 
 TEST(MisdirectedBatch, IsStillComparedAfterAnotherCrash) {
