@@ -26,6 +26,10 @@ Offset CompactedLog::end() const {
   return log ? log->end() : Offset(0);
 }
 
+bool CompactedLog::awaits_repair() const {
+  return partition_->is_open() && !partition_->log()->damages().empty();
+}
+
 Offset CompactedLog::stable_end() const {
   const log::Log* log = partition_->settled_log();
   if (!log) return Offset(0);

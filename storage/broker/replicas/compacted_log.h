@@ -25,6 +25,7 @@ class CompactedLog final : public compaction::CleanableLog {
   Offset start() const override;
   Offset end() const override;
   Offset stable_end() const override;
+  bool awaits_repair() const override;
   void SaveStableEnd(Callback<void()> done) override { high_watermarks_.WriteOwn(std::move(done)); }
   Offset clean_everywhere() const override { return partition_->clean_everywhere(); }
   bool has_earlier_records() const override {

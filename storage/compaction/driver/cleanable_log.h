@@ -33,6 +33,8 @@ class CleanableLog {
   virtual Offset clean_everywhere() const = 0;
   // As in FilterScope.
   virtual bool has_earlier_records() const { return false; }
+  // It knows of a corrupt range, and is trying to repair that.
+  virtual bool awaits_repair() const { return false; }
   // The time that is agreed on; where none is, nothing goes for its age.
   virtual std::optional<WallTime> now() const = 0;
   // Oldest first, without the one that is written.

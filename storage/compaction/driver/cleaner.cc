@@ -144,6 +144,9 @@ void Cleaner::LookAtSome() {
   auto at = looked_at_ ? logs_.upper_bound(*looked_at_) : logs_.begin();
   for (int i = 0; i < kLookedAtPerTurn && at != logs_.end(); ++i, ++at) {
     looked_at_ = at->first;
+    if (Entered& entered = at->second; entered.awaits_repair && !entered.log->awaits_repair()) {
+      entered = {.log = entered.log, .config = entered.config};
+    }
     auto candidate = CandidateOf(at->first, at->second);
     if (!candidate) {
       // No run will follow that could clear the failure, as when retention has deleted the records.
@@ -237,6 +240,7 @@ void Cleaner::Failed(const PartitionId& id, Entered& entered, const Error& error
   entered.backoff =
       is_full ? least : std::clamp(entered.backoff * 2, least, std::max(least, kBackoffMax));
   entered.not_before = host_.clock.Now() + entered.backoff;
+  entered.awaits_repair = entered.log->awaits_repair();
   const std::optional<Error> previous = WhyNotClean(id);
   failures_.insert_or_assign(id, error);
   if (previous && previous->message == error.message) return;

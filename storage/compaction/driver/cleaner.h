@@ -93,6 +93,8 @@ class Cleaner {
     // Not tried before; after the next failure, for longer.
     Instant not_before{};
     Duration backoff{};
+    // The log had a corrupt range when the last run failed.
+    bool awaits_repair = false;
   };
   struct Running {
     PartitionId id;

@@ -235,6 +235,21 @@ TEST(Cleaner, TriesADamagedLogAgainUntilItIsMended) {
   EXPECT_EQ(damaged.segments.size(), 2u);
 }
 
+TEST(Cleaner, GoesOnSoonAfterTheLogHasRepairedItself) {
+  CleanerFixture t;
+  FakeLog& log = t.Dirty(0, 9);
+  log.segments[3].bytes[70] ^= 1;
+  log.is_corrupt = true;
+  t.Enter(0);
+  t.world.Pass(std::chrono::minutes(20));
+  EXPECT_EQ(t.cleaner->totals().failed, 4);
+  log.segments[3].bytes[70] ^= 1;
+  log.is_corrupt = false;
+  t.world.Pass(std::chrono::seconds(16));
+  EXPECT_EQ(t.cleaner->totals().runs, 1);
+  EXPECT_EQ(t.cleaner->WhyNotClean(Partition(0)), std::nullopt);
+}
+
 TEST(Cleaner, TriesAgainWhenTheDiskWasFull) {
   CleanerFixture t;
   t.Dirty(0);

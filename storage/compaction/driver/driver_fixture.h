@@ -96,6 +96,7 @@ class FakeLog : public CleanableLog {
   Offset start() const override { return segments.front().base; }
   Offset end() const override { return end_; }
   Offset stable_end() const override { return std::min(stable, end_); }
+  bool awaits_repair() const override { return is_corrupt; }
   void SaveStableEnd(Callback<void()> done) override {
     if (can_checkpoint) return done();
     checkpoint_waiters_.push_back(std::move(done));
@@ -153,6 +154,7 @@ class FakeLog : public CleanableLog {
   // Some time is agreed on.
   bool has_time = true;
   bool can_checkpoint = true;
+  bool is_corrupt = false;
   int replaced = 0;
 
  private:
