@@ -196,17 +196,30 @@ Received Followers::ReceivedBy(const ReplicaState& state) const {
   return received;
 }
 
+bool Followers::KeepsUp(const ReplicaState& state, NodeId node, const Progress& progress,
+                        Offset committed) const {
+  if (state.assignment.isr.contains(node)) return IsCaughtUp(state, progress);
+  return IsJoining(state, node, progress) && Counted(state, progress) >= committed &&
+         progress.appended >= promised_;
+}
+
 std::set<NodeId> Followers::InSync(const ReplicaState& state, Offset committed) const {
   std::set<NodeId> in_sync = {state.self};
   for (const auto& [node, progress] : followers_) {
-    const bool keeps_up = state.assignment.isr.contains(node)
-                              ? IsCaughtUp(state, progress)
-                              : IsJoining(state, node, progress) &&
-                                    Counted(state, progress) >= committed &&
-                                    progress.appended >= promised_;
-    if (keeps_up) in_sync.insert(node);
+    if (KeepsUp(state, node, progress, committed)) in_sync.insert(node);
   }
   return in_sync;
+}
+
+bool Followers::AgreeWithIsr(const ReplicaState& state, Offset committed) const {
+  const std::set<NodeId>& isr = state.assignment.isr;
+  size_t members = 1;
+  for (const auto& [node, progress] : followers_) {
+    if (!KeepsUp(state, node, progress, committed)) continue;
+    if (!isr.contains(node)) return false;
+    ++members;
+  }
+  return members == isr.size() && isr.contains(state.self);
 }
 
 Instant Followers::StallsAt(const ReplicaState& state, NodeId node, const Progress& progress) {

@@ -65,6 +65,8 @@ class Followers {
   // This replica, and who of the others keeps up with it. Who is not in the ISR yet must have all
   // up to `committed` as well, and all that was promised, because it may be elected at once.
   std::set<NodeId> InSync(const ReplicaState& state, Offset committed) const;
+  // Whether InSync would return the present ISR. It is asked for every batch, and builds no set.
+  bool AgreeWithIsr(const ReplicaState& state, Offset committed) const;
   // The marked members of the ISR that have lagged for a second.
   std::set<NodeId> Stalled(const ReplicaState& state) const;
   // When the next of them will have lagged for too long, unless it catches up.
@@ -112,6 +114,8 @@ class Followers {
   static bool IsEligible(const ReplicaState& state, NodeId node, const Progress& progress);
   static bool IsJoining(const ReplicaState& state, NodeId node, const Progress& progress);
 
+  bool KeepsUp(const ReplicaState& state, NodeId node, const Progress& progress,
+               Offset committed) const;
   // Nothing unless acks=1 must wait for it, however far it is behind the others.
   std::optional<Instant> SuccessorUntil(const ReplicaState& state, NodeId node,
                                         const Progress& progress) const;

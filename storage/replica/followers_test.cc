@@ -67,6 +67,14 @@ TEST_F(FollowersOf1, WhoIsNewMustHaveAllThatIsCommitted) {
   Follows(kThree, 0, 10);
   EXPECT_THAT(followers.InSync(state, Offset(10)), ElementsAre(kSelf, kTwo, kThree));
   EXPECT_THAT(followers.InSync(state, Offset(11)), ElementsAre(kSelf, kTwo));
+  for (const Offset committed : {Offset(10), Offset(11)}) {
+    for (const std::set<NodeId>& isr :
+         {std::set{kSelf}, {kSelf, kTwo}, {kSelf, kThree}, {kSelf, kTwo, kThree}}) {
+      state.assignment.isr = isr;
+      EXPECT_EQ(followers.AgreeWithIsr(state, committed),
+                followers.InSync(state, committed) == isr);
+    }
+  }
 }
 
 }  // namespace

@@ -88,15 +88,18 @@ void Leading::RaiseHighWatermark(ReplicaState& state) const {
     least = state.positions.written;
   }
   if (!PLANTED_BUG("replica: followers are not waited for")) {
-    least = followers_.HeldBy(state, state.pending_isr.MaximalIsr(record.isr), least);
+    const PendingIsr& pending = state.pending_isr;
+    least = pending.asked() ? followers_.HeldBy(state, pending.MaximalIsr(record.isr), least)
+                            : followers_.HeldBy(state, record.isr, least);
   }
   state.RaiseTo(least);
 }
 
 void Leading::ReviewIsr(ReplicaState& state) const {
   if (!MayAsk(state) || !state.assignment.replicas.at(state.self).active) return;
-  const std::set<NodeId> desired = DesiredIsr(state);
   const std::set<NodeId> stalled = followers_.Stalled(state);
+  if (stalled.empty() && followers_.AgreeWithIsr(state, CommittedEnd(state))) return;
+  const std::set<NodeId> desired = DesiredIsr(state);
   if (desired == state.assignment.isr && stalled.empty()) return;
   AskIsr ask = AskFor(state, desired);
   for (const NodeId node : stalled) {
