@@ -104,7 +104,7 @@ std::string FrameHead::Encode(const Uuid& file) const {
   encoded.reserve(kBytes);
   codec::Writer out(&encoded);
   out.Fixed(kFrameMark);
-  out.Run(file.ToBytes());
+  out.Run({reinterpret_cast<const char*>(file.bytes.data()), file.bytes.size()});
   out.Fixed(sequence);
   out.Fixed(previous);
   out.Fixed(needed);
@@ -155,6 +155,8 @@ Frame Frame::Decode(const FrameHead& head, std::string_view bytes, std::string_v
 FrameBuilder::FrameBuilder(size_t records) {
   summary_.reserve(FrameHead::SummaryBytes(records));
   summary_.resize(FrameHead::kBytes);
+  // A leader's batch has two pieces, and the summaries and the padding have one each.
+  pieces_.reserve((2 * records) + 2);
   pieces_.emplace_back();
 }
 
@@ -177,14 +179,20 @@ FrameBuilder::Built FrameBuilder::Finish(FrameHead head, std::string_view repeat
   head.repeated_bytes = static_cast<uint32_t>(repeated.size());
   head.bytes = static_cast<uint32_t>(summary_.size() + repeated.size() + SizeOf(pieces_));
   summary_.replace(0, FrameHead::kBytes, head.Encode(file));
-  std::string summaries;
-  summaries.reserve(summary_.size() + repeated.size());
-  summaries.append(summary_).append(repeated);
-  pieces_.front() = Bytes::FromString(std::move(summaries));
-  static const Bytes kZeros = Bytes::FromString(std::string(kBlockBytes, '\0'));
-  const uint64_t rest = head.blocks() * kBlockBytes - head.bytes;
-  if (rest > 0) pieces_.push_back(kZeros.Slice(0, rest));
-  if (head.bytes <= kJoinedBytesMax) pieces_ = {Join(pieces_)};
+  const uint64_t padded_bytes = head.blocks() * kBlockBytes;
+  const bool is_joined = head.bytes <= kJoinedBytesMax;
+  std::string front;
+  front.reserve(is_joined ? padded_bytes : summary_.size() + repeated.size());
+  front.append(summary_).append(repeated);
+  if (is_joined) {
+    for (const Bytes& piece : pieces_) front.append(piece.view());
+    front.resize(padded_bytes);
+    pieces_.resize(1);
+  } else if (padded_bytes > head.bytes) {
+    static const Bytes kZeros = Bytes::FromString(std::string(kBlockBytes, '\0'));
+    pieces_.push_back(kZeros.Slice(0, padded_bytes - head.bytes));
+  }
+  pieces_.front() = Bytes::FromString(std::move(front));
   return {head, std::move(summary_), std::move(pieces_)};
 }
 
