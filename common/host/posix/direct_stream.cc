@@ -142,6 +142,7 @@ class DirectStream final : public MessageStream,
   size_t StartWrite(const std::deque<Pieces>& unsent) override {
     size_t count = 0;
     Pieces all;
+    all.reserve(1 + unsent.front().size());
     for (size_t bytes = 0; count < unsent.size() && bytes < kWrittenAtOnce; ++count) {
       const size_t size = SizeOf(unsent[count]);
       all.push_back(HeadOf(Kind::kMessage, size));

@@ -149,6 +149,7 @@ host::Task<Result<void>> Appender::WriteGroup(std::vector<Pending> group) {
     identifiers->Add(Identifier::Of(pending.header, segment->bytes() + bytes, marker.view()),
                      pending.is_essential);
     bytes += pending.header.size();
+    if (pieces.empty()) pieces.swap(pending.pieces);
     for (Bytes& piece : pending.pieces) pieces.push_back(std::move(piece));
   }
   if (identifiers->has_unwritten_essential()) CO_RETURN_IF_ERROR(co_await identifiers->Write());

@@ -40,7 +40,7 @@ Bytes Unpinned(Bytes records) {
 
 void FeedFrame::Add(const FeedEntry& entry, Pieces records) {
   const size_t size = SizeOf(records);
-  codec::Writer out(&table_);
+  codec::Writer out(header_.mutable_frame());
   WritePartition(entry.follow.partition, out);
   out.Fixed(entry.follow.epoch.value());
   out.Fixed(entry.follow.follow_id);
@@ -58,12 +58,11 @@ void FeedFrame::Add(const FeedEntry& entry, Pieces records) {
 }
 
 Pieces FeedFrame::Take() {
-  node::v1::FromLeader header;
-  header.set_frame(table_);
-  table_.clear();
+  Pieces message = codec::WithPayload(header_, node::v1::FromLeader::kRecordsFieldNumber,
+                                      std::exchange(records_, {}));
+  header_.mutable_frame()->clear();
   records_bytes_ = 0;
-  return codec::WithPayload(header, node::v1::FromLeader::kRecordsFieldNumber,
-                            std::exchange(records_, {}));
+  return message;
 }
 
 std::optional<std::vector<ReceivedEntry>> DecodeFeedFrame(const node::v1::FromLeader& header,

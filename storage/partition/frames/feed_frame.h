@@ -54,8 +54,8 @@ struct FeedEntry {
 
 class FeedFrame {
  public:
-  bool empty() const { return table_.empty(); }
-  size_t bytes() const { return table_.size() + records_bytes_; }
+  bool empty() const { return header_.frame().empty(); }
+  size_t bytes() const { return header_.frame().size() + records_bytes_; }
 
   // `records` are whole batches, or none. They are not copied.
   void Add(const FeedEntry& entry, Pieces records);
@@ -63,7 +63,8 @@ class FeedFrame {
   Pieces Take();
 
  private:
-  std::string table_;
+  // It has the table of entries, whose memory the next frame uses again.
+  node::v1::FromLeader header_;
   Pieces records_;
   size_t records_bytes_ = 0;
 };
