@@ -63,7 +63,7 @@ class Misdirection {
                                         std::move(done));
     });
     Await<void>(
-        [&](auto done) { (*file)->WriteSynced(0, {Bytes::FromString(cleaned)}, std::move(done)); });
+        [&](auto done) { file->WriteSynced(0, {Bytes::FromString(cleaned)}, std::move(done)); });
     Await<void>([&](auto done) { log->Replace({Offset(0)}, std::move(done)); });
   }
   // The node is down. Its batch "b" is as a leader that has compacted it would have sent it.
@@ -111,12 +111,12 @@ class Misdirection {
     return batches.replace(kBatchBytes, kBatchBytes, leaves_batch ? empty : "");
   }
   template <class T>
-  Result<T> Await(const auto& start) {
+  T Await(const auto& start) {
     std::optional<Result<T>> result;
     start([&](Result<T> value) { result = std::move(value); });
     CHECK(cluster.world().RunUntil([&] { return result.has_value(); }));
     CHECK(result->has_value()) << result->error();
-    return *std::move(result);
+    return **std::move(result);
   }
 
   std::vector<std::string> acknowledged_;
