@@ -120,8 +120,10 @@ host::Task<Result<void>> AddHiddenEpochs(Recovery& log) {
 
 host::Task<Result<void>> DropSnapshotsAbove(Recovery& log, Offset end) {
   std::set<Offset>& snapshots = log.folder.snapshots;
-  for (; !snapshots.empty() && *snapshots.rbegin() > end; snapshots.erase(--snapshots.end())) {
-    CO_RETURN_IF_ERROR(co_await RemoveSnapshot(&log.disk, log.folder.path, *snapshots.rbegin()));
+  while (!snapshots.empty() && *snapshots.rbegin() > end) {
+    const Offset last = *snapshots.rbegin();
+    CO_RETURN_IF_ERROR(co_await RemoveSnapshot(&log.disk, log.folder.path, last));
+    snapshots.erase(last);
   }
   co_return Result<void>();
 }

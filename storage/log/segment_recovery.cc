@@ -139,8 +139,11 @@ host::Task<bool> TailRecovery::SearchJournal() {
   journal::Tail& tail = searched_.emplace(journal_->journal, journal_->partition).tail;
   co_await searched_->Search(found_.end);
   uint64_t position = segment_->bytes();
-  const auto lacks_room = [&](const auto& each) { return (position += each.length) > file_bytes_; };
-  tail.erase(std::ranges::find_if(tail, lacks_room), tail.end());
+  auto extent = tail.begin();
+  for (; extent != tail.end() && position + extent->length <= file_bytes_; ++extent) {
+    position += extent->length;
+  }
+  tail.erase(extent, tail.end());
   if (!tail.empty()) journal_ = &*searched_;
   co_return !tail.empty();
 }
