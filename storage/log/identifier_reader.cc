@@ -92,7 +92,6 @@ host::Task<Result<void>> IdentifierReader::Seek(Offset offset, Offset base, Offs
 
 host::Task<Result<IdentifiedEnd>> IdentifierReader::FindEnd(uint64_t position) {
   IdentifiedEnd end;
-  bool are_inferred = true;
   CO_ASSIGN_OR_RETURN(const uint64_t count, co_await CountSlots());
   for (uint64_t slot = count; slot > 0;) {
     const uint64_t length = std::min(slot, slot == count ? kWindowSlotsMin : kWindowSlotsMax);
@@ -105,9 +104,8 @@ host::Task<Result<IdentifiedEnd>> IdentifierReader::FindEnd(uint64_t position) {
       end.position = std::max(end.position, back);
       end.looks_complete |= slot + index + 1 == count && back >= position;
       if (identifier->is_synced) end.synced_position = std::max(end.synced_position, back);
-      are_inferred &= identifier->is_inferred;
-      if (are_inferred) end.inferred_from = identifier->base;
-      if (!are_inferred && (end.synced_position > 0 || back <= position)) co_return end;
+      if (!end.confirmed && !identifier->is_inferred) end.confirmed = identifier->back();
+      if (end.confirmed && (end.synced_position > 0 || back <= position)) co_return end;
     }
   }
   co_return end;

@@ -26,8 +26,8 @@ struct IdentifiedEnd {
   uint64_t synced_position = 0;
   // The file ends with an intact identifier, so nothing suggests that later ones are lost.
   bool looks_complete = false;
-  // All identifiers from this offset on are inferred.
-  Offset inferred_from = Offset::Max();
+  // Where the last batch ends whose identifier is not inferred.
+  std::optional<Boundary> confirmed;
 };
 
 class IdentifierReader {

@@ -54,6 +54,7 @@ class TailRecovery {
 
  private:
   bool is_last() const { return next_base_ == Offset::Max(); }
+  void FindUnconfirmed();
   std::optional<Identifier> IdentifyByJournal(Boundary boundary) const;
   host::Task<bool> SearchJournal();
   host::Task<Result<void>> TakeBatches(SegmentScan* scan);
@@ -92,7 +93,8 @@ host::Task<Result<uint64_t>> TailRecovery::Run() {
                             {.identify = [this](Boundary at) { return IdentifyByJournal(at); },
                              .may_have_gaps = may_have_gaps_});
   CO_ASSIGN_OR_RETURN(identified_, co_await scan.identifiers().FindEnd(clean_bytes_));
-  found_.unconfirmed_from = identified_.inferred_from;
+  // Without the file, nothing tells lost identifiers from a segment of an earlier version.
+  if (slots) FindUnconfirmed();
   const uint64_t end = std::min<uint64_t>(std::max(file_bytes_, identified_.position), INT32_MAX);
   // A clean stop leaves nothing to scan.
   if (end <= clean_bytes_) co_return file_bytes_;
@@ -113,6 +115,18 @@ host::Task<Result<uint64_t>> TailRecovery::Run() {
   found_.scanned_bytes += end - clean_bytes_;
   if (log_.turns != nullptr) log_.turns->CountScanned(end - clean_bytes_);
   co_return file_bytes_;
+}
+
+// The checkpoint has no checksums of batches. So whatever follows the log's last confirmed
+// identifier is unconfirmed, also below the recovery point.
+void TailRecovery::FindUnconfirmed() {
+  Offset& from = found_.unconfirmed_from;
+  if (identified_.confirmed) from = Offset::Max();
+  const Boundary confirmed = identified_.confirmed.value_or(Boundary{.offset = segment_->base()});
+  const uint64_t clean = PLANTED_BUG("tails: a checkpoint confirms batches") ? 0 : clean_bytes_;
+  if (confirmed.position < std::max(clean, identified_.position)) {
+    from = std::min(from, confirmed.offset);
+  }
 }
 
 std::optional<Identifier> TailRecovery::IdentifyByJournal(Boundary boundary) const {

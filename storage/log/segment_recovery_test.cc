@@ -715,6 +715,20 @@ TEST(MisdirectedBatch, StaysUnconfirmedThroughRestartsUntilTheEndIsConfirmed) {
   EXPECT_GE(t.log->unconfirmed_from(), t.log->end());
 }
 
+TEST(MisdirectedBatch, StaysUnconfirmedIfItsIdentifierIsLostBelowTheRecoveryPoint) {
+  Replica t(EvenHistory(4), {}, Flush::kJournal);
+  t.FillAndStop();
+  t.Edit(PathOf(IdentifiersName(Offset(0))),
+         [](std::string& bytes) { bytes.resize(2 * IdentifierCodec::kSlotBytes); });
+  // This one gets an inferred identifier, which must not hide that earlier ones are missing.
+  t.Edit(t.PlaceOf(3).path, [](std::string& bytes) { bytes += BatchAt(4, 2, "other"); });
+  for (int crash = 0; crash < 2; ++crash) {
+    ASSERT_TRUE(t.OpenAfter(Stop::kKill));
+    EXPECT_EQ(t.log->unconfirmed_from(), Offset(2));
+    t.StopBy(Stop::kKill);
+  }
+}
+
 TEST(CorruptMarker, KeepsItsOutcomeIfItHasBypassedTheJournal) {
   const Bytes marker = records::BatchOf({{ProducerId(1), ProducerEpoch(0)}, true}, {1});
   const std::string large(kLargeBytes, 'v');

@@ -29,6 +29,7 @@ namespace weir::partition {
 namespace {
 
 constexpr char kSegment[] = "partition/00000000000000000000.log";
+constexpr char kIdentifiers[] = "partition/00000000000000000000.batchindex";
 const uint64_t kBatchBytes = PartitionCluster::BatchOf("X").size();
 const log::LogOptions kFourBatchSegments{.roll = {.bytes = 4 * kBatchBytes}, .compacted = true};
 
@@ -81,6 +82,20 @@ class Misdirection {
     log::Log* log = cluster.node(node).partition.settled_log();
     for (Offset at(0); at < log->end(); at = at + 1)
       log->Read(at, log->end(), 1, [](const auto&) {});
+  }
+  // It writes the identifiers and a checkpoint.
+  void Close(int node) {
+    bool is_closed = false;
+    cluster.node(node).partition.Close([&](const auto&) { is_closed = true; });
+    EXPECT_TRUE(cluster.world().RunUntil([&] { return is_closed; }));
+  }
+  // The node is down.
+  void LoseIdentifiers(int node, uint64_t kept) {
+    sim::SimDisk& disk = cluster.process(node).disk();
+    const sim::FileTree files = disk.Copy();
+    const uint64_t slot_bytes = disk.Contents(kIdentifiers).size() / acknowledged_.size();
+    files.Find(kIdentifiers)->content.Truncate(kept * slot_bytes);
+    disk.PutBack(files);
   }
   // Node 1 is the last in the ISR, so it is elected first.
   void KillAll() {
@@ -155,6 +170,21 @@ TEST(MisdirectedBatch, WithinAFollowersLogGivesWayToTheLeaders) {
     t.Misdirect(3, 1);
     t.cluster.Start(3);
   });
+}
+
+TEST(MisdirectedBatch, IsComparedIfItsIdentifierIsLostBelowTheRecoveryPoint) {
+  for (const int node : {1, 3}) {
+    for (const uint64_t kept : {0, 1}) {
+      SCOPED_TRACE(testing::Message() << "node " << node << " keeps " << kept);
+      ExpectHeals({"tails: a checkpoint confirms batches"}, [&](Misdirection& t) {
+        for (const int each : {3, 2, 1}) t.Close(each);
+        t.KillAll();
+        t.Misdirect(node, 1);
+        t.LoseIdentifiers(node, kept);
+        t.StartAll();
+      });
+    }
+  }
 }
 
 TEST(MisdirectedBatch, IsFoundBehindACorruptBatchOfTheLeader) {
@@ -268,12 +298,7 @@ TEST(MisdirectedBatch, OfAnElectedLeaderIsOutvoted) {
 
 TEST(MisdirectedBatch, OfAnElectedLeaderGivesWayToOneThatAFollowerHasIdentified) {
   ExpectHeals({"tails: the leader does not ask"}, [](Misdirection& t) {
-    // A clean close writes the identifiers.
-    for (const int node : {3, 2}) {
-      bool is_closed = false;
-      t.cluster.node(node).partition.Close([&](const auto&) { is_closed = true; });
-      EXPECT_TRUE(t.cluster.world().RunUntil([&] { return is_closed; }));
-    }
+    for (const int node : {3, 2}) t.Close(node);
     t.KillAll();
     t.Misdirect(1, 2);
     t.StartAll();
