@@ -93,8 +93,7 @@ host::Task<Result<uint64_t>> TailRecovery::Run() {
                             {.identify = [this](Boundary at) { return IdentifyByJournal(at); },
                              .may_have_gaps = may_have_gaps_});
   CO_ASSIGN_OR_RETURN(identified_, co_await scan.identifiers().FindEnd(clean_bytes_));
-  // Without the file, nothing tells lost identifiers from a segment of an earlier version.
-  if (slots) FindUnconfirmed();
+  if (!log_.is_foreign()) FindUnconfirmed();
   const uint64_t end = std::min<uint64_t>(std::max(file_bytes_, identified_.position), INT32_MAX);
   // A clean stop leaves nothing to scan.
   if (end <= clean_bytes_) co_return file_bytes_;

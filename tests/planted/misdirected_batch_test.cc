@@ -89,12 +89,13 @@ class Misdirection {
     cluster.node(node).partition.Close([&](const auto&) { is_closed = true; });
     EXPECT_TRUE(cluster.world().RunUntil([&] { return is_closed; }));
   }
-  // The node is down.
-  void LoseIdentifiers(int node, uint64_t kept) {
+  // The node is down. If `kept` is negative, the file goes too.
+  void LoseIdentifiers(int node, int kept) {
     sim::SimDisk& disk = cluster.process(node).disk();
-    const sim::FileTree files = disk.Copy();
+    sim::FileTree files = disk.Copy();
     const uint64_t slot_bytes = disk.Contents(kIdentifiers).size() / acknowledged_.size();
-    files.Find(kIdentifiers)->content.Truncate(kept * slot_bytes);
+    if (kept < 0) CHECK(files.Remove(kIdentifiers));
+    if (kept >= 0) files.Find(kIdentifiers)->content.Truncate(kept * slot_bytes);
     disk.PutBack(files);
   }
   // Node 1 is the last in the ISR, so it is elected first.
@@ -174,7 +175,7 @@ TEST(MisdirectedBatch, WithinAFollowersLogGivesWayToTheLeaders) {
 
 TEST(MisdirectedBatch, IsComparedIfItsIdentifierIsLostBelowTheRecoveryPoint) {
   for (const int node : {1, 3}) {
-    for (const uint64_t kept : {0, 1}) {
+    for (const int kept : {-1, 0, 1}) {
       SCOPED_TRACE(testing::Message() << "node " << node << " keeps " << kept);
       ExpectHeals({"tails: a checkpoint confirms batches"}, [&](Misdirection& t) {
         for (const int each : {3, 2, 1}) t.Close(each);
