@@ -167,7 +167,13 @@ void LogReporter::HearVerdict(ReplicaState& state, int64_t report_id, bool is_co
   // A follower that was heard since may have what the report lacked.
   const bool is_outdated = has_news_ && !PLANTED_BUG("unsure: a late follower is overlooked");
   if (!is_confirmed || is_outdated || !state.unverified_end) return;
-  state.unverified_end->is_sure = true;
+  UnverifiedEnd& verified = *state.unverified_end;
+  // The high watermark has started below the unconfirmed batches, and too small an ISR could not
+  // raise it. A replica that has followed since may have other batches now.
+  if (!verified.is_sure && !verified.has_followed) {
+    state.RaiseTo(std::min(verified.saved_high_watermark, state.counted()));
+  }
+  verified.is_sure = true;
   is_challenged_ = false;
 }
 

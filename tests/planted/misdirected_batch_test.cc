@@ -289,6 +289,19 @@ TEST(MisdirectedBatch, DoesNotCountAsCommittedBeforeTheComparison) {
   });
 }
 
+TEST(MisdirectedBatch, HidesNoCommittedBatchAfterTheComparisonIfTooFewAreInSync) {
+  Misdirection t(1, /*flush=*/true);
+  t.KillAll();
+  t.cluster.Change([](PartitionState& state) { state.assignment.min_isr = 3; });
+  t.cluster.known_high_watermark = Offset(3);
+  for (const int node : {1, 2}) t.cluster.Start(node);
+  t.cluster.world().RunFor(std::chrono::seconds(30));
+  ASSERT_TRUE(t.cluster.node(1).partition.leads());
+  for (const int node : {1, 2}) {
+    EXPECT_EQ(t.cluster.node(node).partition.high_watermark(), Offset(3)) << node;
+  }
+}
+
 TEST(MisdirectedBatch, OfAnElectedLeaderIsOutvoted) {
   ExpectHeals({"tails: the leader is always right"}, [](Misdirection& t) {
     t.KillAll();
