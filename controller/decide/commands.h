@@ -345,16 +345,8 @@ using Command =
                  MarkDegraded, GiveUpLastLeaders, FeatureCommand>;
 
 // From then on it is judged, and nothing is written.
-inline void SetValidateOnly(Command& command) {
-  std::visit(
-      [](auto& each) {
-        if constexpr (requires { each.validate_only; }) each.validate_only = true;
-      },
-      command);
-}
+void SetValidateOnly(Command& command);
 
-inline Decision RefuseDecision(ErrorCode code, std::string message) {
-  return {std::nullopt, Refuse(code, std::move(message))};
-}
+Decision RefuseDecision(ErrorCode code, std::string message);
 
 }  // namespace weir::decide

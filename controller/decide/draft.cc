@@ -2,6 +2,8 @@
 #include "controller/decide/draft.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "common/metadata/topic_config.h"
 
@@ -81,6 +83,29 @@ bool MayHaveLedAlone(const metadata::Partition* seen, const metadata::Partition&
 }
 
 }  // namespace
+
+void Draft::Add(const metadata::v1::Record& record) {
+  image_ = metadata::Apply(std::move(image_), record);
+  *entry_.add_records() = record;
+  bytes_ += record.ByteSizeLong();
+}
+
+void Draft::Change(const PartitionId& id, metadata::Partition partition) {
+  // Who has caught up, or is elected all the same, has nothing of an older copy any more.
+  std::erase_if(partition.outdated, [&](NodeId node) {
+    return partition.IsInSync(node) || partition.IsEligible(node) || !partition.ReplicaOn(node);
+  });
+  const metadata::Partition* known = image_.partitions.Find(id);
+  if (known && *known == partition) return;
+  if (known) partition.partition_epoch = known->partition_epoch + 1;
+  Add(metadata::ToRecord(id, partition));
+  ++partitions_;
+}
+
+Decision Draft::Finish(Outcome outcome) && {
+  if (empty()) return {std::nullopt, std::move(outcome)};
+  return {std::move(entry_), std::move(outcome)};
+}
 
 ElectionRules Draft::RulesFor(const PartitionId& id, const metadata::Partition& partition,
                               NodeId leaving) {

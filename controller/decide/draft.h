@@ -27,24 +27,10 @@ class Draft {
  public:
   explicit Draft(const metadata::Image& tip) : image_(tip) {}
 
-  void Add(const metadata::v1::Record& record) {
-    image_ = metadata::Apply(std::move(image_), record);
-    *entry_.add_records() = record;
-    bytes_ += record.ByteSizeLong();
-  }
+  void Add(const metadata::v1::Record& record);
 
   // Writes the partition with the next partition epoch, if it is another than it was.
-  void Change(const PartitionId& id, metadata::Partition partition) {
-    // Who has caught up, or is elected all the same, has nothing of an older copy any more.
-    std::erase_if(partition.outdated, [&](NodeId node) {
-      return partition.IsInSync(node) || partition.IsEligible(node) || !partition.ReplicaOn(node);
-    });
-    const metadata::Partition* known = image_.partitions.Find(id);
-    if (known && *known == partition) return;
-    if (known) partition.partition_epoch = known->partition_epoch + 1;
-    Add(metadata::ToRecord(id, partition));
-    ++partitions_;
-  }
+  void Change(const PartitionId& id, metadata::Partition partition);
 
   // One decision holds no more.
   bool is_full() const {
@@ -71,10 +57,7 @@ class Draft {
   bool empty() const { return entry_.records_size() == 0; }
 
   // What was drafted, with `outcome` as the answer; no entry if nothing was.
-  Decision Finish(Outcome outcome) && {
-    if (empty()) return {std::nullopt, std::move(outcome)};
-    return {std::move(entry_), std::move(outcome)};
-  }
+  Decision Finish(Outcome outcome) &&;
 
  private:
   metadata::Image image_;
