@@ -10,35 +10,20 @@
 #include <string>
 #include <vector>
 
+#include "client/driver/admin.h"
+#include "client/driver/routing.h"
 #include "common/security/identity.h"
 #include "common/security/settings.h"
+#include "controller/controller.h"
 #include "controller/quorum/compaction.h"
 #include "controller/quorum/memory/memory_quorum_log.h"
 #include "storage/broker/directories/directory.h"
 #include "storage/broker/memory/records_bounds.h"
 #include "storage/broker/replicas/scrubber.h"
+#include "storage/storage_node.h"
 #include "tests/cluster/recorded_audit.h"
+#include "tests/sim/sim_bucket.h"
 #include "tests/sim/world.h"
-
-// Named alone: most of what uses a cluster never looks into its processes.
-namespace weir::client {
-class Admin;
-class Routing;
-}  // namespace weir::client
-namespace weir::controller {
-class Controller;
-struct ControllerConfig;
-}  // namespace weir::controller
-namespace weir::metadata {
-struct Image;
-}  // namespace weir::metadata
-namespace weir::sim {
-class SimBucket;
-}  // namespace weir::sim
-namespace weir::storage {
-class StorageNode;
-struct StorageNodeConfig;
-}  // namespace weir::storage
 
 namespace weir::cluster {
 
