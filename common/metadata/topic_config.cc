@@ -56,13 +56,35 @@ std::string_view NearestTo(std::string_view key, ConfigScope scope) {
                                    [&](std::string_view each) { return EditDistance(key, each); });
 }
 
+bool InheritsClusterDefault(const Image& image, const TopicId& topic, std::string_view key) {
+  if (key != kRemoteStorageEnable) return true;
+  const Topic* named = image.topics.Find(topic);
+  return named == nullptr || !IsInternalTopic(named->name);
+}
+
+// `resource` is the topic's id as text, which a caller with many keys formats only once.
+EffectiveConfig LookUp(const Image& image, const TopicId& topic, const std::string& resource,
+                       std::string_view key) {
+  const Definition* definition = FindTopicConfig(key);
+  CHECK(definition != nullptr) << "there is no topic config " << key;
+  ConfigKey wanted{ConfigScope::kTopic, resource, std::string(key)};
+  const std::string* value = image.configs.Find(wanted);
+  if (value == nullptr && InheritsClusterDefault(image, topic, key)) {
+    value = image.configs.Find({ConfigScope::kCluster, "", std::move(wanted.key)});
+  }
+  if (value != nullptr) return {*value, false};
+  const Topic* named = key == kRemoteStorageEnable ? image.topics.Find(topic) : nullptr;
+  if (named != nullptr) return {std::string(BuiltInDefault(*named, key)), true};
+  return {std::string(definition->default_value), true};
+}
+
 // The values of one topic, read. Each was validated before it came into the image.
 class Reading {
  public:
   Reading(const Image& image, const TopicId& topic) : image_(image), topic_(topic) {}
 
   std::string Text(std::string_view key) const {
-    return std::string(Trimmed(EffectiveTopicConfig(image_, topic_, key).value));
+    return std::string(Trimmed(LookUp(image_, topic_, resource_, key).value));
   }
   int64_t Number(std::string_view key) const {
     std::string text = Text(key);
@@ -96,6 +118,7 @@ class Reading {
  private:
   const Image& image_;
   const TopicId& topic_;
+  const std::string resource_ = topic_.ToString();
 };
 
 int32_t AtMostItsReplicas(int32_t min_insync, const Partition& partition) {
@@ -118,12 +141,6 @@ TieringConfig TieringConfigOf(const Image& image, const Reading& reading) {
           .copy_lag_ms = reading.Number("remote.copy.lag.ms"),
           .copy_lag_bytes = reading.Number("remote.copy.lag.bytes"),
           .loss_window_ms = LossWindowOf(image) / std::chrono::milliseconds(1)};
-}
-
-bool InheritsClusterDefault(const Image& image, const TopicId& topic, std::string_view key) {
-  if (key != kRemoteStorageEnable) return true;
-  const Topic* named = image.topics.Find(topic);
-  return named == nullptr || !IsInternalTopic(named->name);
 }
 
 }  // namespace
@@ -255,17 +272,7 @@ ElectionConfig ElectionConfigOf(const Image& image, const TopicId& topic) {
 
 EffectiveConfig EffectiveTopicConfig(const Image& image, const TopicId& topic,
                                      std::string_view key) {
-  const Definition* definition = FindTopicConfig(key);
-  CHECK(definition != nullptr) << "there is no topic config " << key;
-  for (const auto& [scope, resource] : {std::pair(ConfigScope::kTopic, topic.ToString()),
-                                        std::pair(ConfigScope::kCluster, std::string())}) {
-    if (scope == ConfigScope::kCluster && !InheritsClusterDefault(image, topic, key)) break;
-    const std::string* value = image.configs.Find({scope, resource, std::string(key)});
-    if (value != nullptr) return {*value, false};
-  }
-  const Topic* named = key == kRemoteStorageEnable ? image.topics.Find(topic) : nullptr;
-  if (named != nullptr) return {std::string(BuiltInDefault(*named, key)), true};
-  return {std::string(definition->default_value), true};
+  return LookUp(image, topic, topic.ToString(), key);
 }
 
 std::string_view BuiltInDefault(const Topic& topic, std::string_view key) {
