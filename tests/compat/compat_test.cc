@@ -170,6 +170,15 @@ void ExpectMirrorCopiesWhatItDid(const std::string& version) {
             HasOldMirror(version) ? "[false,false]\n" : "[true,true]\n");
 }
 
+void ExpectIsRaisedToTheOldestLevel(const std::string& version) {
+  const int number = std::stoi(version.substr(1));
+  EXPECT_EQ(OutputOf("weir feature list --format json | jq '.[0].level'"), LevelOf(version) + "\n");
+  const std::string manifest = OutputOf("weir export");
+  const bool has_kept_one_backup = number >= 7 && number < 12;
+  EXPECT_EQ(manifest.contains("weir.remote.backup.retention.ms"), has_kept_one_backup) << manifest;
+  ExpectMirrorCopiesWhatItDid(version);
+}
+
 class Stored : public testing::TestWithParam<std::string> {
  protected:
   static void SetUpTestSuite() { EnterOwnNetwork(); }
@@ -252,11 +261,12 @@ TEST_P(Stored, ByAStoppedClusterOpensWholeAndAnswersAsItDid) {
   OldCluster cluster(PathOf(GetParam(), "stopped.tar.xz"));
   std::string said;
   ASSERT_TRUE(cluster.Start(&said)) << said;
+  SetWords(cluster);
+  ExpectIsRaisedToTheOldestLevel(GetParam());
   ExpectOpensWhole(cluster, GetParam(), "stopped.jsonl", false);
   if (HasFatalFailure()) return;
   PlainClient client(cluster.nodes());
   ExpectHasSchemas(client, GetParam(), "stopped-schemas.jsonl");
-  SetWords(cluster);
   Session session(cluster.nodes());
   // The throttle cannot hold a rebalance of tiered partitions, so it may have ended by now. The
   // earlier fixtures replay the same steps with one that still runs.
@@ -269,20 +279,6 @@ TEST_P(Stored, ByAStoppedClusterOpensWholeAndAnswersAsItDid) {
     const Lines answers = session.Do(Upgraded(step, LevelOf(GetParam())));
     EXPECT_EQ(Missing(step.answers, answers), "") << step.what << "\n" << session.trouble();
   }
-}
-
-TEST_P(Stored, IsRaisedToTheOldestLevelAndKeepsWhatItDid) {
-  OldCluster cluster(PathOf(GetParam(), "stopped.tar.xz"));
-  std::string said;
-  ASSERT_TRUE(cluster.Start(&said)) << said;
-  SetWords(cluster);
-  const int version = std::stoi(GetParam().substr(1));
-  EXPECT_EQ(OutputOf("weir feature list --format json | jq '.[0].level'"),
-            LevelOf(GetParam()) + "\n");
-  const std::string manifest = OutputOf("weir export");
-  const bool has_kept_one_backup = version >= 7 && version < 12;
-  EXPECT_EQ(manifest.contains("weir.remote.backup.retention.ms"), has_kept_one_backup) << manifest;
-  ExpectMirrorCopiesWhatItDid(GetParam());
 }
 
 class OldMirror : public Stored {};
