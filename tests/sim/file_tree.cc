@@ -258,17 +258,12 @@ Result<void> FileTree::Remove(const std::string& path) {
 }
 
 void FileTree::SyncFolder(const Node& folder, uint64_t mark) {
-  std::deque<Change> rest;
-  for (Change& change : changes_) {
-    bool touches = std::ranges::any_of(
-        change.names, [&](const NameChange& name) { return name.folder.get() == &folder; });
-    if (touches && change.number <= mark) {
-      Store(change);
-    } else {
-      rest.push_back(std::move(change));
-    }
-  }
-  changes_ = std::move(rest);
+  const auto is_in_folder = [&](const NameChange& name) { return name.folder.get() == &folder; };
+  std::erase_if(changes_, [&](const Change& change) {
+    if (change.number > mark || std::ranges::none_of(change.names, is_in_folder)) return false;
+    Store(change);
+    return true;
+  });
 }
 
 void FileTree::Crash(Chance& chance) {
