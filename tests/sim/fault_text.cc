@@ -128,7 +128,7 @@ Result<Fault> ParseFault(const std::string& line) {
   Fault fault{};
   auto begin = words.empty() ? std::nullopt : ParseSeconds(words[0]);
   auto kind = words.size() < 2 ? std::nullopt : KindNamed(words[1]);
-  auto at = words.begin() + 2;
+  auto at = kind ? words.begin() + 2 : words.end();
   if (begin && kind) {
     for (; at < words.end() && *at != "by" && *at != "until"; ++at) fault.who.push_back(*at);
     if (words.end() - at >= 2 && *at == "by") {
